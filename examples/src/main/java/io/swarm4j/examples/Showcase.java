@@ -36,7 +36,7 @@ final class Showcase {
   private final PrintStream out;
   private final Apis.Endpoints apis;
   private final @Nullable TestBed bed;
-  private final CountDownLatch asked = new CountDownLatch(1);
+  private final CountDownLatch shutdownRequested = new CountDownLatch(1);
   private final CountDownLatch drawn = new CountDownLatch(1);
 
   /**
@@ -77,7 +77,7 @@ final class Showcase {
       out.println();
       watch(swarm);
     } catch (UnavailableException closed) {
-      if (asked.getCount() > 0) {
+      if (shutdownRequested.getCount() > 0) {
         throw closed;
       }
     } finally {
@@ -104,17 +104,17 @@ final class Showcase {
 
   private void watch(Swarm swarm) throws InterruptedException {
     if (!Screen.isTerminal()) {
-      asked.await();
+      shutdownRequested.await();
       return;
     }
     Screen screen = Screen.of(out);
     do {
       screen.draw(StateTable.lines(swarm.view(), Instant.now(), true));
-    } while (!asked.await(REDRAW_MILLIS, TimeUnit.MILLISECONDS));
+    } while (!shutdownRequested.await(REDRAW_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   private void end(Swarm swarm) {
-    asked.countDown();
+    shutdownRequested.countDown();
     try {
       drawn.await(LAST_DRAWING_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException hurry) {

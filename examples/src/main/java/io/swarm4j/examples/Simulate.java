@@ -127,7 +127,7 @@ final class Simulate implements Callable<Integer> {
         }
         if (outcome.violation() != null) {
           broken.add(job);
-          progress.interrupt();
+          progress.clearLine();
           explain(job, outcome, broken.size());
         }
         progress.done(outcome);

@@ -54,14 +54,14 @@ final class SimulateProgress {
   }
 
   /** Clears the progress line on a terminal, so that other output can be printed. */
-  void interrupt() {
+  void clearLine() {
     if (terminal) {
       out.print("\r\u001b[K");
     }
   }
 
   void finish(int broken) {
-    interrupt();
+    clearLine();
     System.out.printf(
         Locale.ROOT,
         "%,d runs, %.1f virtual days, %,d lines of trace in %.1f s: %s%n",

@@ -127,10 +127,10 @@ final class ScalingController implements Controller {
     UsageReport report = services.usage(service.name());
     List<Task> tasks =
         services.tasks(service.name()).stream().filter(Task::isDesiredAlive).toList();
-    boolean known = seen.knows(tasks);
+    boolean known = seen.wereAllReady(tasks);
     OptionalDouble load = seen.load(policy.metric(), tasks, report);
     if (load.isEmpty()) {
-      seen.interrupt(report.at());
+      seen.restartCalmPeriod(report.at());
       return bounded == replicas
           ? null
           : new Decision(
@@ -141,7 +141,8 @@ final class ScalingController implements Controller {
     int wanted = bounded(policy, near ? replicas : Math.ceil(needed - NOISE));
     boolean settled =
         known && !isRollingOut(service) && tasks.stream().allMatch(task -> task.status().isReady());
-    int calm = seen.mostWanted(report.at(), settled ? wanted : Math.max(wanted, replicas), policy);
+    int calm =
+        seen.peakReplicas(report.at(), settled ? wanted : Math.max(wanted, replicas), policy);
     int next = Math.max(wanted, Math.min(calm, replicas));
     String unit = policy.metric() == Metric.CPU ? "cores" : "connections";
     String reason =
@@ -210,7 +211,7 @@ final class ScalingController implements Controller {
 
     private Map<TaskId, Usage> earlier = Map.of();
     private Instant at;
-    private Instant unbrokenSince;
+    private Instant observedSince;
     private String refusal = "";
 
     private record Wanted(Instant at, int replicas) {}
@@ -218,7 +219,7 @@ final class ScalingController implements Controller {
     Observation(ServiceId service, Instant now) {
       this.service = service;
       this.at = now;
-      this.unbrokenSince = now;
+      this.observedSince = now;
     }
 
     synchronized boolean continuesWith(Service present, Instant now) {
@@ -267,13 +268,13 @@ final class ScalingController implements Controller {
      * Checks whether the previous load sample covers all the given tasks. A sample covers only the
      * tasks that were ready when it was taken.
      */
-    synchronized boolean knows(List<Task> tasks) {
+    synchronized boolean wereAllReady(List<Task> tasks) {
       return tasks.stream().allMatch(task -> earlier.containsKey(task.id()));
     }
 
     /** Restarts the calm period, which must pass before the service is scaled down. */
-    synchronized void interrupt(Instant now) {
-      unbrokenSince = now;
+    synchronized void restartCalmPeriod(Instant now) {
+      observedSince = now;
     }
 
     /**
@@ -282,13 +283,13 @@ final class ScalingController implements Controller {
      * the service has been observed for a whole period, this method returns {@link
      * Integer#MAX_VALUE}, which prevents scaling down.
      */
-    synchronized int mostWanted(Instant now, int replicas, Policy policy) {
+    synchronized int peakReplicas(Instant now, int replicas, Policy policy) {
       peaks.removeIf(
           peak ->
               peak.replicas() <= replicas
                   || Duration.between(peak.at(), now).compareTo(policy.calm()) > 0);
       peaks.add(new Wanted(now, replicas));
-      boolean observed = Duration.between(unbrokenSince, now).compareTo(policy.calm()) >= 0;
+      boolean observed = Duration.between(observedSince, now).compareTo(policy.calm()) >= 0;
       return observed ? peaks.element().replicas() : Integer.MAX_VALUE;
     }
 

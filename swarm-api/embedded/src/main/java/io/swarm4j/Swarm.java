@@ -110,11 +110,11 @@ public final class Swarm implements AutoCloseable {
   /**
    * The API backend for lookups and listings, which sees only the objects of this instance's scope.
    */
-  private final Host own;
+  private final Host scoped;
 
   Swarm(Host engine) {
     this.engine = engine;
-    this.own = engine.confined();
+    this.scoped = engine.confined();
   }
 
   /**
@@ -165,7 +165,7 @@ public final class Swarm implements AutoCloseable {
 
   /** {@return the API for creating, updating, inspecting and removing services} */
   public Services services() {
-    return new ServicesApi(own, own.registry(), false);
+    return new ServicesApi(scoped, scoped.registry(), false);
   }
 
   /**
@@ -179,7 +179,7 @@ public final class Swarm implements AutoCloseable {
 
   /** {@return the history of what has happened to services, tasks and nodes, and why} */
   public History history() {
-    return new HistoryApi(own::view);
+    return new HistoryApi(scoped::view);
   }
 
   /**
@@ -216,32 +216,32 @@ public final class Swarm implements AutoCloseable {
    * them}
    */
   public Tasks tasks() {
-    return new TasksApi(own);
+    return new TasksApi(scoped);
   }
 
   /** {@return the API for starting, awaiting and cancelling the runs of jobs} */
   public Jobs jobs() {
-    return new JobsApi(own);
+    return new JobsApi(scoped);
   }
 
   /** {@return the API for creating, inspecting and removing networks} */
   public Networks networks() {
-    return new NetworksApi(own);
+    return new NetworksApi(scoped);
   }
 
   /** {@return the API for creating, rotating and removing secrets} */
   public Secrets secrets() {
-    return new SecretsApi(own);
+    return new SecretsApi(scoped);
   }
 
   /** {@return the API for creating, rotating and removing configs} */
   public Configs configs() {
-    return new ConfigsApi(own);
+    return new ConfigsApi(scoped);
   }
 
   /** {@return the API for listing and releasing the named volumes of all nodes} */
   public SwarmVolumes volumes() {
-    return new VolumesApi(own);
+    return new VolumesApi(scoped);
   }
 
   /**
@@ -257,7 +257,7 @@ public final class Swarm implements AutoCloseable {
    * @throws io.swarm4j.model.InvalidSpecException if the kind is invalid
    */
   public <T> Records<T> records(String kind, Records.Codec<T> codec) {
-    return new RecordsApi<>(own, kind, codec);
+    return new RecordsApi<>(scoped, kind, codec);
   }
 
   /**
@@ -294,7 +294,7 @@ public final class Swarm implements AutoCloseable {
    *     the same id
    */
   public long transact(String requestId, Consumer<SwarmTransaction> work) {
-    return TransactCall.of(own, requestId, null, work).join();
+    return TransactCall.of(scoped, requestId, null, work).join();
   }
 
   /**
@@ -312,7 +312,8 @@ public final class Swarm implements AutoCloseable {
    *     the same id
    */
   public long transact(String requestId, String content, Consumer<SwarmTransaction> work) {
-    return TransactCall.of(own, requestId, Objects.requireNonNull(content, "content"), work).join();
+    return TransactCall.of(scoped, requestId, Objects.requireNonNull(content, "content"), work)
+        .join();
   }
 
   /**
@@ -324,7 +325,7 @@ public final class Swarm implements AutoCloseable {
    * @return a stage that completes with the revision of the commit
    */
   public CompletionStage<Long> transactAsync(String requestId, Consumer<SwarmTransaction> work) {
-    return TransactCall.of(own, requestId, null, work).start();
+    return TransactCall.of(scoped, requestId, null, work).start();
   }
 
   /**
@@ -340,7 +341,7 @@ public final class Swarm implements AutoCloseable {
    */
   public CompletionStage<Long> transactAsync(
       String requestId, String content, Consumer<SwarmTransaction> work) {
-    return TransactCall.of(own, requestId, Objects.requireNonNull(content, "content"), work)
+    return TransactCall.of(scoped, requestId, Objects.requireNonNull(content, "content"), work)
         .start();
   }
 
@@ -354,12 +355,12 @@ public final class Swarm implements AutoCloseable {
    * @throws io.swarm4j.model.UnavailableException if the swarm is closed
    */
   public Controller.Registration control(Records<?> records, Controller controller) {
-    return ControllerHost.start(own, records, controller);
+    return ControllerHost.start(scoped, records, controller);
   }
 
   /** {@return the API for deploying and removing stacks from compose files} */
   public Stacks stacks() {
-    return new StacksApi(own);
+    return new StacksApi(scoped);
   }
 
   /**
@@ -381,7 +382,7 @@ public final class Swarm implements AutoCloseable {
    * @return a stage that completes with the usage report
    */
   public CompletionStage<UsageReport> usageAsync() {
-    return new UsageApi(engine).ofScope(engine.equals(own) ? scope() : null);
+    return new UsageApi(engine).ofScope(engine.equals(scoped) ? scope() : null);
   }
 
   /**
@@ -572,7 +573,7 @@ public final class Swarm implements AutoCloseable {
    * @return the history, which may lack the latest events
    */
   public History knownHistory() {
-    return new HistoryApi(own::known);
+    return new HistoryApi(scoped::known);
   }
 
   /**
@@ -678,7 +679,7 @@ public final class Swarm implements AutoCloseable {
    */
   public Map<String, InetSocketAddress> nameServers() {
     Map<String, InetSocketAddress> byName = new TreeMap<>();
-    View view = own.known();
+    View view = scoped.known();
     engine
         .network()
         .nameServers()

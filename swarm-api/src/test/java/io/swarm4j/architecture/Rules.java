@@ -158,10 +158,10 @@ final class Rules {
     return CompositeArchRule.of(
             onlyCall("TaskWrites|AssignmentRouter|Leases", Task.class, "withDesiredState"))
         .and(onlyCall("NewTasks|SchedulingTurns|NetworkStateProjection", Task.class, "<init>"))
-        .and(onlyCall("GuestTasks|TaskBook", TaskBuilder.class, "build"))
+        .and(onlyCall("GuestTasks|TaskAllocations", TaskBuilder.class, "build"))
         .and(
             onlyCall(
-                "Leases|Orphans|TaskWrites|NewTasks|TaskBook|SchedulingTurns|GuestTasks|IdealNodes|NetworkStateProjection|PreviousRun",
+                "Leases|Orphans|TaskWrites|NewTasks|TaskAllocations|SchedulingTurns|GuestTasks|IdealNodes|NetworkStateProjection|PreviousRun",
                 TaskStatus.class,
                 "<init>|of|withState|advance"))
         .and(onlyCall("NodesApi", Orphans.class, "orphanAll"))

@@ -188,7 +188,7 @@ class NewerEnginesTest {
 
       assertThat(connection.calls().createNetworkCmd().withName("a").exec().getId()).isNotEmpty();
       assertThat(engine.told().get("/networks/create").path("Name").asText()).isEqualTo("a");
-      assertThat(connection.speaks(1, 48)).isTrue();
+      assertThat(connection.supportsApi(1, 48)).isTrue();
     }
   }
 

@@ -286,7 +286,7 @@ public final class Agent implements AutoCloseable {
           reporter.add(run.id(), run.status());
         }
       }
-      reporter.plan();
+      reporter.scheduleReport();
     }
 
     @Override
@@ -307,7 +307,7 @@ public final class Agent implements AutoCloseable {
         reporter.describe(now);
       }
       reporter.addUsageOfWithdrawn();
-      reporter.plan();
+      reporter.scheduleReport();
     }
 
     @Override
@@ -338,9 +338,9 @@ public final class Agent implements AutoCloseable {
     }
 
     @Override
-    public void reportHeard(long sequence) {
-      if (reporter.heard(sequence)) {
-        shutdown.checkAllHeard();
+    public void reportAcknowledged(long sequence) {
+      if (reporter.acknowledge(sequence)) {
+        shutdown.checkAllAcknowledged();
       }
     }
 
@@ -446,7 +446,7 @@ public final class Agent implements AutoCloseable {
         reporter.add(run.id(), run.status());
       }
       listener.changed(run.id(), run.status());
-      reporter.plan();
+      reporter.scheduleReport();
     }
   }
 

@@ -33,7 +33,7 @@ final class AgentShutdown {
   private final Fencing fencing;
   private final Function<Boolean, ShutdownReport> newReport;
   private final Set<TaskId> givenUp = new HashSet<>();
-  private @Nullable CompletableFuture<Void> allHeard;
+  private @Nullable CompletableFuture<Void> allAcknowledged;
 
   /**
    * Creates the shutdown logic for an agent that has not started yet.
@@ -109,17 +109,17 @@ final class AgentShutdown {
     endAll(run -> handOver(run, limit), limit)
         .whenCompleteAsync(
             (ended, failure) -> {
-              allHeard = heard;
+              allAcknowledged = heard;
               loop.schedule(ShutdownReport.LIMIT, () -> heard.complete(null));
-              checkAllHeard();
+              checkAllAcknowledged();
             },
             loop);
   }
 
-  void checkAllHeard() {
-    boolean told = connection.hasSession() ? reporter.isAllHeard() : runs.isEmpty();
-    if (allHeard != null && told) {
-      allHeard.complete(null);
+  void checkAllAcknowledged() {
+    boolean told = connection.hasSession() ? reporter.isAllAcknowledged() : runs.isEmpty();
+    if (allAcknowledged != null && told) {
+      allAcknowledged.complete(null);
     }
   }
 
@@ -142,7 +142,7 @@ final class AgentShutdown {
       return;
     }
     ShutdownReport report = newReport.apply(connection.hasSession());
-    reporter.forEachUnheard(report::add);
+    reporter.forEachUnacknowledged(report::add);
     leave(true);
     endAll(run -> shutDown(run, limit, report), limit)
         .whenComplete((ended, failure) -> loop.execute(() -> report.finish(done)));

@@ -17,7 +17,7 @@ final class Backoff {
    * If a manager closes a connection without an answer after at least this time, the manager is
    * assumed to be overloaded.
    */
-  private static final Duration QUEUED = Duration.ofSeconds(5);
+  private static final Duration OVERLOAD_THRESHOLD = Duration.ofSeconds(5);
 
   /**
    * The maximum delay before the next attempt when the manager is overloaded. It is shorter than
@@ -31,14 +31,14 @@ final class Backoff {
    * swarm. Only in a large swarm does the node back off for up to {@link #MAX_IF_BUSY}. The leader
    * of a small swarm would not wait that long for the node.
    */
-  private static final Duration SPREAD_OF_MANY = Duration.ofMillis(500);
+  private static final Duration LARGE_SWARM_SPREAD = Duration.ofMillis(500);
 
   private final Chance chance;
   private Duration range = Duration.ZERO;
   private Duration spread = Duration.ZERO;
   private int unanswered;
   private boolean busy;
-  private boolean amongFew;
+  private boolean smallSwarm;
 
   Backoff(Chance chance) {
     this.chance = chance;
@@ -57,7 +57,7 @@ final class Backoff {
    */
   void spreadOver(@Nullable Duration time) {
     spread = Objects.requireNonNullElse(time, Duration.ZERO);
-    amongFew = spread.compareTo(SPREAD_OF_MANY) < 0;
+    smallSwarm = spread.compareTo(LARGE_SWARM_SPREAD) < 0;
   }
 
   /**
@@ -89,7 +89,7 @@ final class Backoff {
    * registration.
    */
   void closedAfter(Duration waited) {
-    busy = !amongFew && waited.compareTo(QUEUED) >= 0;
+    busy = !smallSwarm && waited.compareTo(OVERLOAD_THRESHOLD) >= 0;
   }
 
   /**

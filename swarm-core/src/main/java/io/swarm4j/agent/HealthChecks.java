@@ -46,7 +46,7 @@ final class HealthChecks implements AutoCloseable {
    * Whether the task keeps running when it becomes unhealthy, as a container does under Docker
    * Compose. This applies only after the task has passed its health checks once.
    */
-  private boolean tolerant;
+  private boolean toleratesUnhealthy;
 
   /** Receives the combined results of the health checks on the agent's loop. */
   interface Listener {
@@ -87,7 +87,7 @@ final class HealthChecks implements AutoCloseable {
       Listener listener) {
     ContainerSpec spec = service.task().container();
     HealthChecks all = new HealthChecks(loop, container, listener, known);
-    all.tolerant = ComposeProject.includes(service);
+    all.toleratesUnhealthy = ComposeProject.includes(service);
     HealthCheck ofImage = spec.health() == null ? container.imageHealth().orElse(null) : null;
     all.add(HEALTH, spec.effectiveHealth(ofImage).orElse(null));
     if (spec.probes() != null) {
@@ -160,7 +160,7 @@ final class HealthChecks implements AutoCloseable {
     }
     if (monitor.verdict() == State.UNHEALTHY
         && !monitor.name().equals(READINESS)
-        && !(tolerant && passed)) {
+        && !(toleratesUnhealthy && passed)) {
       publish();
       close();
       String detail =
@@ -218,7 +218,7 @@ final class HealthChecks implements AutoCloseable {
    */
   private boolean hasNewCause() {
     List<TaskHealth.Result> known = health.log();
-    return tolerant
+    return toleratesUnhealthy
         && !passed
         && Long.bitCount(results) == 1
         && (known.isEmpty()

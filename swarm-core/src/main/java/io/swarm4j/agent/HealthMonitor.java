@@ -34,7 +34,7 @@ final class HealthMonitor implements RunningCheck {
    * How long the monitor waits beyond the probe's timeout, which the runtime should enforce, before
    * it counts the probe as failed.
    */
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(1);
 
   private static final int SILENT = -1;
 
@@ -46,7 +46,7 @@ final class HealthMonitor implements RunningCheck {
   private final MonotonicTime startPeriodEnd;
   private TaskHealth.State verdict;
   private int failures;
-  private @Nullable CompletionStage<ProbeResult> asked;
+  private @Nullable CompletionStage<ProbeResult> pendingProbe;
   private boolean overdue;
   private Timer timer;
   private boolean closed;
@@ -107,15 +107,15 @@ final class HealthMonitor implements RunningCheck {
   private void probe() {
     Instant start = loop.now();
     Duration timeout = or(check.timeout(), DEFAULT_TIMEOUT);
-    if (asked != null) {
+    if (pendingProbe != null) {
       judge(start, new ProbeResult(false, SILENT, "the previous health probe has not finished"));
       return;
     }
     CompletionStage<ProbeResult> answer = ask(timeout);
-    asked = answer;
+    pendingProbe = answer;
     timer =
         loop.schedule(
-            timeout.plus(TIMEOUT),
+            timeout.plus(TIMEOUT_MARGIN),
             () -> {
               overdue = true;
               judge(start, ProbeResult.late(timeout));
@@ -125,7 +125,7 @@ final class HealthMonitor implements RunningCheck {
             loop.execute(
                 () -> {
                   boolean inTime = !overdue;
-                  asked = null;
+                  pendingProbe = null;
                   overdue = false;
                   if (inTime) {
                     judge(start, failure == null ? result : failed(failure));

@@ -65,7 +65,7 @@ final class LogReader implements Runnable {
 
   private void deliver() {
     if (skip < 0) {
-      skip = surplus();
+      skip = linesToSkip();
     }
     while (!closed) {
       boolean last = log.hasEnded();
@@ -73,7 +73,7 @@ final class LogReader implements Runnable {
       if (batch.afterLoss() && skip > 0) {
         // Recomputes how many old lines to skip to reach the requested tail, because the log's
         // storage has meanwhile evicted some of them.
-        skip = surplus();
+        skip = linesToSkip();
       } else if (batch.afterLoss() && (position > 0 || snapshotEnd == 0)) {
         sink.lost();
       }
@@ -111,7 +111,7 @@ final class LogReader implements Runnable {
    * Returns the number of matching lines that must be skipped so that only the requested tail is
    * delivered.
    */
-  private long surplus() {
+  private long linesToSkip() {
     return options.tail() < 0 ? 0 : Math.max(0, matching() - options.tail());
   }
 

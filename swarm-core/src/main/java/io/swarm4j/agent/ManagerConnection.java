@@ -55,7 +55,7 @@ final class ManagerConnection {
     void assigned(ToNode.Assignments assignments);
 
     /** Called when the leader has committed the status report with the given sequence number. */
-    void reportHeard(long sequence);
+    void reportAcknowledged(long sequence);
 
     void streamPart(ToNode.StreamPart part);
 
@@ -80,10 +80,10 @@ final class ManagerConnection {
   private long latestTerm;
   private long expectedSequence;
   private int unansweredBeats;
-  private MonotonicTime asked;
+  private MonotonicTime firstUnansweredAt;
   private MonotonicTime askedAboutImages;
   private long soughtTerm;
-  private boolean toldOfElections;
+  private boolean notifiedOfElections;
   private boolean closing;
   private Timer retry = Timer.NONE;
   private Timer heartbeat = Timer.NONE;
@@ -109,7 +109,7 @@ final class ManagerConnection {
     this.listener = listener;
     this.origin = MonotonicTime.now(loop);
     this.originStamp = loop.now();
-    this.asked = origin;
+    this.firstUnansweredAt = origin;
     this.askedAboutImages = origin;
   }
 
@@ -194,7 +194,7 @@ final class ManagerConnection {
               });
     } catch (RuntimeException unreachable) {
       LOG.debug("node {} cannot reach a manager", node, unreachable);
-      hangUp();
+      closeLink();
       retryLater();
     }
   }
@@ -204,18 +204,18 @@ final class ManagerConnection {
    * {@link Agent#leaderElected}.
    */
   void leaderElected(long term) {
-    toldOfElections = true;
+    notifiedOfElections = true;
     if (recovered && !closed && term > Math.max(latestTerm, soughtTerm)) {
       soughtTerm = term;
       retry.cancel();
       backoff.reset();
-      hangUp();
+      closeLink();
       connect();
     }
   }
 
   private ToManager register() {
-    asked = MonotonicTime.now(loop);
+    firstUnansweredAt = MonotonicTime.now(loop);
     return listener.registration(volumes.forRegistration());
   }
 
@@ -231,7 +231,7 @@ final class ManagerConnection {
       return;
     }
     LOG.debug("node {} lost its session with the leader: {}", node, why);
-    hangUp();
+    closeLink();
     retryLater();
   }
 
@@ -249,7 +249,7 @@ final class ManagerConnection {
     return link != null;
   }
 
-  private void hangUp() {
+  private void closeLink() {
     connection++;
     if (session >= 0) {
       listener.closed();
@@ -309,7 +309,7 @@ final class ManagerConnection {
         fencing.resume();
       }
     } else if (message instanceof ToNode.ReportHeard heard && heard.session() == session) {
-      listener.reportHeard(heard.sequence());
+      listener.reportAcknowledged(heard.sequence());
     } else if (message instanceof ToNode.StreamPart part && part.session() == session) {
       listener.streamPart(part);
     } else if (message instanceof ToNode.Assignments assignments
@@ -345,7 +345,7 @@ final class ManagerConnection {
    */
   private MonotonicTime sentAt(ToNode.HeartbeatHeard answer) {
     return answer.sent() == null
-        ? asked
+        ? firstUnansweredAt
         : origin.plus(Duration.between(originStamp, answer.sent()));
   }
 
@@ -364,7 +364,7 @@ final class ManagerConnection {
     latestTerm = registered.term();
     fencing.renew(
         NodeTiming.of(registered.failover(), registered.heartbeat()),
-        asked,
+        firstUnansweredAt,
         registered.unconfirmed());
     session = registered.session();
     expectedSequence = 0;
@@ -394,12 +394,12 @@ final class ManagerConnection {
       return;
     }
     NodeTiming timing = fencing.timing();
-    if (++unansweredBeats > timing.maxUnansweredHeartbeats(toldOfElections)) {
+    if (++unansweredBeats > timing.maxUnansweredHeartbeats(notifiedOfElections)) {
       lost(connection, "the manager no longer answers");
       return;
     }
     if (unansweredBeats == 1) {
-      asked = MonotonicTime.now(loop);
+      firstUnansweredAt = MonotonicTime.now(loop);
     }
     open.send(
         new ToManager.Heartbeat(
@@ -435,7 +435,7 @@ final class ManagerConnection {
       open.send(new ToManager.Goodbye(session, ""));
     }
     retry.cancel();
-    hangUp();
+    closeLink();
   }
 
   private List<ImageUse> imagesToAskAbout() {

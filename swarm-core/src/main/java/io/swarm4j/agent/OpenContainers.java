@@ -23,7 +23,7 @@ public final class OpenContainers<C extends Container> {
   private static final Logger LOG = LoggerFactory.getLogger(OpenContainers.class);
 
   private final String runtime;
-  private final Set<C> present = new LinkedHashSet<>();
+  private final Set<C> containers = new LinkedHashSet<>();
   private boolean shut;
 
   /**
@@ -44,22 +44,22 @@ public final class OpenContainers<C extends Container> {
     if (shut) {
       throw new UnavailableException(runtime + " is closed");
     }
-    present.add(container);
+    containers.add(container);
   }
 
   /** Stops tracking a container that has been removed. */
   public synchronized void remove(C container) {
-    present.remove(container);
+    containers.remove(container);
   }
 
   /** Returns the ids of the tasks that the tracked containers run. */
   public synchronized Set<TaskId> tasks() {
-    return present.stream().map(Container::task).collect(Collectors.toUnmodifiableSet());
+    return containers.stream().map(Container::task).collect(Collectors.toUnmodifiableSet());
   }
 
   /** Returns a snapshot of the tracked containers. */
   public synchronized List<C> all() {
-    return List.copyOf(present);
+    return List.copyOf(containers);
   }
 
   /** Rejects all further containers, and returns whether this was the first call of this method. */

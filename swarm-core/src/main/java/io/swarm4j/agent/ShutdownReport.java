@@ -48,7 +48,7 @@ final class ShutdownReport {
   private final Loop loop;
   private final Managers managers;
   private final NodeMeter meter;
-  private final List<TaskReport> unheard = new ArrayList<>();
+  private final List<TaskReport> unacknowledged = new ArrayList<>();
   private Managers.@Nullable Link link;
   private long attempt;
   private boolean busy;
@@ -72,7 +72,7 @@ final class ShutdownReport {
   /** Queues a task's status for sending. The status is ignored unless it is final. */
   void add(TaskId task, TaskStatus status) {
     if (status.state().isTerminal()) {
-      unheard.add(new TaskReport(task, status));
+      unacknowledged.add(new TaskReport(task, status));
       if (!busy) {
         busy = true;
         loop.execute(this::send);
@@ -95,7 +95,7 @@ final class ShutdownReport {
         loop.schedule(
             LIMIT,
             () -> {
-              hangUp();
+              closeLink();
               failures = MAX_FAILURES;
               done.complete(null);
             });
@@ -103,7 +103,7 @@ final class ShutdownReport {
   }
 
   private void send() {
-    if (unheard.isEmpty() || failures >= MAX_FAILURES) {
+    if (unacknowledged.isEmpty() || failures >= MAX_FAILURES) {
       busy = false;
       if (finished != null) {
         finished.complete(null);
@@ -111,15 +111,15 @@ final class ShutdownReport {
       return;
     }
     long mine = attempt;
-    int count = unheard.size();
+    int count = unacknowledged.size();
     try {
       link =
           managers.connect(
               answer -> loop.execute(() -> answered(mine, isConfirmation(answer) ? count : 0)),
               () -> loop.execute(() -> answered(mine, 0)));
       List<Sample> usage = new ArrayList<>(meter.ofWithdrawn());
-      unheard.forEach(ended -> usage.addAll(meter.ofEnded(ended.task())));
-      link.send(new ToManager.Unfit(node, WHY, unheard, usage));
+      unacknowledged.forEach(ended -> usage.addAll(meter.ofEnded(ended.task())));
+      link.send(new ToManager.Unfit(node, WHY, unacknowledged, usage));
     } catch (RuntimeException unreachable) {
       LOG.debug(
           "node {} cannot reach a manager to report the tasks that it has stopped",
@@ -135,14 +135,14 @@ final class ShutdownReport {
 
   private void answered(long which, int heard) {
     if (which == attempt) {
-      hangUp();
-      unheard.subList(0, heard).clear();
+      closeLink();
+      unacknowledged.subList(0, heard).clear();
       failures = heard > 0 ? 0 : failures + 1;
       loop.schedule(heard > 0 ? Duration.ZERO : RETRY, this::send);
     }
   }
 
-  private void hangUp() {
+  private void closeLink() {
     attempt++;
     if (link != null) {
       link.close();

@@ -37,8 +37,8 @@ final class StatusReporter {
   private final Map<TaskId, TaskStatus> unreported = new LinkedHashMap<>();
   private final List<Sample> unreportedUsage = new ArrayList<>();
   private @Nullable NodeDescription unreportedDescription;
-  private ToManager.@Nullable Report unheard;
-  private boolean unheardForABeat;
+  private ToManager.@Nullable Report unacknowledged;
+  private boolean unacknowledgedForOneHeartbeat;
   private long sequence;
   private boolean planned;
 
@@ -76,7 +76,7 @@ final class StatusReporter {
    * Schedules a report of the pending changes on the loop. This does nothing while there is no
    * session or the previous report is unacknowledged.
    */
-  void plan() {
+  void scheduleReport() {
     if (!planned && mayReport()) {
       planned = true;
       loop.execute(this::report);
@@ -84,7 +84,7 @@ final class StatusReporter {
   }
 
   private boolean mayReport() {
-    return unheard == null
+    return unacknowledged == null
         && connection.hasSession()
         && (unreportedDescription != null || !unreported.isEmpty() || !unreportedUsage.isEmpty());
   }
@@ -105,13 +105,13 @@ final class StatusReporter {
       }
       rest.remove();
     }
-    unheard =
+    unacknowledged =
         new ToManager.Report(
             connection.session(), ++sequence, reports, unreportedDescription, unreportedUsage);
     unreportedDescription = null;
     unreportedUsage.clear();
-    unheardForABeat = false;
-    connection.send(unheard);
+    unacknowledgedForOneHeartbeat = false;
+    connection.send(unacknowledged);
   }
 
   /**
@@ -119,22 +119,22 @@ final class StatusReporter {
    * heartbeat interval. The report may have been lost, and a duplicate does no harm.
    */
   void repeat() {
-    if (unheard != null && unheardForABeat) {
-      connection.send(unheard);
+    if (unacknowledged != null && unacknowledgedForOneHeartbeat) {
+      connection.send(unacknowledged);
     }
-    unheardForABeat = unheard != null;
+    unacknowledgedForOneHeartbeat = unacknowledged != null;
   }
 
   /**
    * Handles the leader's acknowledgement of a report, and returns whether it was for the latest
    * report.
    */
-  boolean heard(long which) {
+  boolean acknowledge(long which) {
     if (which != sequence) {
       return false;
     }
-    unheard = null;
-    plan();
+    unacknowledged = null;
+    scheduleReport();
     return true;
   }
 
@@ -143,18 +143,18 @@ final class StatusReporter {
    * session begins with a report of all tasks.
    */
   void sessionClosed() {
-    unheard = null;
+    unacknowledged = null;
   }
 
   /** Returns whether the leader has committed every task status that was added. */
-  boolean isAllHeard() {
-    return unheard == null && unreported.isEmpty();
+  boolean isAllAcknowledged() {
+    return unacknowledged == null && unreported.isEmpty();
   }
 
   /** Passes each status that the leader has not acknowledged to {@code action}, oldest first. */
-  void forEachUnheard(BiConsumer<TaskId, TaskStatus> action) {
-    if (unheard != null) {
-      unheard.tasks().forEach(task -> action.accept(task.task(), task.status()));
+  void forEachUnacknowledged(BiConsumer<TaskId, TaskStatus> action) {
+    if (unacknowledged != null) {
+      unacknowledged.tasks().forEach(task -> action.accept(task.task(), task.status()));
     }
     unreported.forEach(action);
   }

@@ -55,7 +55,7 @@ final class TaskRun {
   private TaskState desired = TaskState.READY;
   private TaskStatus status;
   private boolean stopping;
-  private boolean gone;
+  private boolean abandoned;
   private String staleImage = "";
 
   TaskRun(Agent agent, Loop loop, TaskId id) {
@@ -100,12 +100,12 @@ final class TaskRun {
    * Returns whether the agent has stopped tracking the task, so that no further status is reported.
    */
   boolean isAbandoned() {
-    return gone;
+    return abandoned;
   }
 
   /** Returns whether the task has neither reached a terminal state nor been abandoned. */
   boolean isLive() {
-    return !gone && !isOver();
+    return !abandoned && !isOver();
   }
 
   /** Returns whether the task's container has been told to stop. */
@@ -202,7 +202,7 @@ final class TaskRun {
       boolean healthy = known.state() == TaskState.RUNNING;
       status =
           healthy
-              ? inReach(latest.task())
+              ? withoutNodeLostReason(latest.task())
               : new TaskStatus(
                   TaskState.STARTING, loop.now(), "starting", "", null, known.container());
       Container running = Objects.requireNonNull(container);
@@ -235,7 +235,7 @@ final class TaskRun {
    * Returns the status that the leader has stored for a running task, with any {@code NodeLost}
    * reason removed. That reason is kept if the task has been ordered to stop.
    */
-  private static TaskStatus inReach(Task running) {
+  private static TaskStatus withoutNodeLostReason(Task running) {
     TaskStatus known = running.status();
     return running.isDesiredAlive() && known.reason() instanceof Reason.NodeLost
         ? known.because(null, known.err())
@@ -264,7 +264,7 @@ final class TaskRun {
   private void progress(Reason reason) {
     if (!StaleImages.noteIn(reason).isEmpty()) {
       staleImage = StaleImages.noteIn(reason);
-    } else if (!gone && status.state() == TaskState.PREPARING) {
+    } else if (!abandoned && status.state() == TaskState.PREPARING) {
       status = status.because(reason, "");
       agent.changed(this);
     } else if (reason instanceof Reason.AwaitingHealth why && readiness.awaitsPort()) {
@@ -406,7 +406,7 @@ final class TaskRun {
   }
 
   private void become(TaskStatus next) {
-    if (!gone && next.state().isAfter(status.state())) {
+    if (!abandoned && next.state().isAfter(status.state())) {
       report(StaleImages.noted(files.redacted(withExit(next)), staleImage));
       if (isOver()) {
         over.complete(null);
@@ -434,7 +434,7 @@ final class TaskRun {
         (value, failure) -> {
           Runnable step =
               () -> {
-                if (gone) {
+                if (abandoned) {
                   return;
                 }
                 if (failure == null) {
@@ -503,7 +503,7 @@ final class TaskRun {
 
   /** Stops monitoring and reporting the task, without stopping its container. */
   void abandon() {
-    gone = true;
+    abandoned = true;
     over.complete(null);
     readiness.close();
   }

@@ -68,7 +68,7 @@ final class AssignmentRouter {
     List<Assignment> all = new ArrayList<>();
     for (Task task : view.tasksOn(session.node)) {
       if (!task.state().isBefore(TaskState.ASSIGNED) && !PendingDeletions.blocks(view, task)) {
-        boolean held = isStopping(task) && mustHold(task, view.revision());
+        boolean held = isStopping(task) && mustDelayStop(task, view.revision());
         all.add(assignment(session, view, held ? task.withDesiredState(TaskState.RUNNING) : task));
       }
     }
@@ -137,7 +137,7 @@ final class AssignmentRouter {
    */
   private Assignment assignment(Session session, View view, Task task) {
     return AssignmentSource.of(
-        view, view.specOf(task).isFenced() ? leases.present(session, view, task) : task);
+        view, view.specOf(task).isFenced() ? leases.asSeenBy(session, view, task) : task);
   }
 
   private void refresh(View view, String scope, PayloadVersion news, Set<Session> touched) {
@@ -177,7 +177,7 @@ final class AssignmentRouter {
     }
     if (known != null && isStopping(after)) {
       boolean first = known.isDesiredAlive();
-      if (first ? mustHold(after, commit.revision()) : withdrawing.contains(after.id())) {
+      if (first ? mustDelayStop(after, commit.revision()) : withdrawing.contains(after.id())) {
         return;
       }
     }
@@ -197,7 +197,7 @@ final class AssignmentRouter {
    * <p>The order is never delayed for a task that is not running yet. Such a task receives no
    * traffic, and during a delay its node might start it next to another task of the same slot.
    */
-  private boolean mustHold(Task task, long revision) {
+  private boolean mustDelayStop(Task task, long revision) {
     if (task.state() != TaskState.RUNNING) {
       return false;
     }

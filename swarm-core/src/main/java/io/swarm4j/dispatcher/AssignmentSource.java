@@ -130,7 +130,7 @@ final class AssignmentSource {
    * not enough, because a task can have one before it reaches the state ASSIGNED. The node does not
    * know the task until then.
    */
-  private static boolean isWithItsNode(Task task) {
+  private static boolean isAssignedToNode(Task task) {
     return task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED);
   }
 
@@ -148,7 +148,7 @@ final class AssignmentSource {
       if (follows.test(service.spec())
           || service.history().stream().anyMatch(earlier -> follows.test(earlier.spec()))) {
         view.tasksOf(service.id()).stream()
-            .filter(task -> task.isDesiredAlive() && isWithItsNode(task))
+            .filter(task -> task.isDesiredAlive() && isAssignedToNode(task))
             .filter(task -> follows.test(view.specOf(task)))
             .forEach(tasks::add);
       }

@@ -195,7 +195,7 @@ public final class Dispatcher implements Reconciler {
       clocks.add(session.node, beat.clock());
       liveness.answer(session, beat);
     } else if (message instanceof ToManager.Report report) {
-      session.lastHeard = MonotonicTime.now(loop);
+      session.lastContact = MonotonicTime.now(loop);
       report(session, report);
     } else if (message instanceof ToManager.Goodbye goodbye) {
       liveness.disconnected(
@@ -209,7 +209,7 @@ public final class Dispatcher implements Reconciler {
       peer.out.accept(new ToNode.Refused(NOT_LEADING));
       return;
     }
-    if (liveness.tooOften(register.node())) {
+    if (liveness.exceedsRegistrationRate(register.node())) {
       peer.out.accept(
           new ToNode.Refused(
               "node " + register.node() + " exceeded rate limit count of registrations"));
@@ -242,7 +242,7 @@ public final class Dispatcher implements Reconciler {
             tx -> {
               liveness.markUnfit(tx, unfit.node(), unfit.why());
               StatusMerge.apply(tx, unfit.node(), unfit.ended());
-              ledger.take(tx, unfit.node(), unfit.usage(), true);
+              ledger.addSamples(tx, unfit.node(), unfit.usage(), true);
             })
         .whenComplete(
             (done, failure) ->
@@ -291,7 +291,7 @@ public final class Dispatcher implements Reconciler {
       StatusMerge.markMissing(tx, node, register.inventory());
     }
     if (node.role() == NodeRole.MANAGER) {
-      ledger.take(tx, null, register.remembered(), true);
+      ledger.addSamples(tx, null, register.remembered(), true);
     }
     return true;
   }
@@ -329,7 +329,7 @@ public final class Dispatcher implements Reconciler {
             tx -> {
               describe(tx, session.node, report.description());
               StatusMerge.apply(tx, session.node, report.tasks());
-              ledger.take(tx, session.node, usage, true);
+              ledger.addSamples(tx, session.node, usage, true);
             })
         .whenComplete(
             (done, failure) -> {

@@ -111,7 +111,7 @@ final class FormerTiming {
     MonotonicTime now = MonotonicTime.now(loop);
     until = until == null ? now.plus(time) : until.max(now.plus(time));
     timer.cancel();
-    timer = Objects.requireNonNull(control).after(now.until(until), this::settle);
+    timer = Objects.requireNonNull(control).after(now.until(until), this::clearIfElapsed);
   }
 
   /**
@@ -119,7 +119,7 @@ final class FormerTiming {
    * If so, schedules another check. Otherwise clears the stored {@link FormerLeases}, so that later
    * leaders do not wait for such leases again.
    */
-  private void settle(Transaction tx) {
+  private void clearIfElapsed(Transaction tx) {
     MonotonicTime now = MonotonicTime.now(loop);
     MonotonicTime last = until == null ? now : until;
     if (recovered) {
@@ -130,7 +130,7 @@ final class FormerTiming {
     }
     timer.cancel();
     if (last.isAfter(now)) {
-      timer = Objects.requireNonNull(control).after(now.until(last), this::settle);
+      timer = Objects.requireNonNull(control).after(now.until(last), this::clearIfElapsed);
     } else {
       until = null;
       recovered = false;

@@ -188,7 +188,7 @@ final class Leases {
    * under a lease. Only the session that holds the lease receives a copy that it may run. Any other
    * session receives a copy in the state {@code ORPHANED}, so that it does not run the task.
    */
-  Task present(Session session, State state, Task task) {
+  Task asSeenBy(Session session, State state, Task task) {
     if (task.state().isTerminal()) {
       return task.isDesiredAlive() ? task.withDesiredState(TaskState.SHUTDOWN) : task;
     }
@@ -229,7 +229,7 @@ final class Leases {
   private Duration remaining(State state, Lease lease) {
     Duration grace = state.stopGraceOf(lease.task);
     MonotonicTime heard =
-        lease.holder == null ? lease.since : lease.since.max(lease.holder.lastHeard);
+        lease.holder == null ? lease.since : lease.since.max(lease.holder.lastContact);
     MonotonicTime end = heard.plus(NodeTiming.of(state.cluster().spec()).fence(lease.after, grace));
     return MonotonicTime.now(loop).until(formerTiming.extend(end, state, lease.task));
   }

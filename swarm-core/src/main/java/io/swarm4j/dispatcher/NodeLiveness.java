@@ -95,7 +95,7 @@ final class NodeLiveness {
   /** Confirms a newly opened session to its node, and starts to monitor the node's heartbeats. */
   void opened(Session session) {
     disconnectedAt.remove(session.node);
-    session.lastHeard = MonotonicTime.now(loop);
+    session.lastContact = MonotonicTime.now(loop);
     watch(session, grace(DockerTiming.GRACE_BEATS));
     silence.renew(session.node, timing());
     session.send(
@@ -103,7 +103,7 @@ final class NodeLiveness {
   }
 
   void answer(Session session, ToManager.Heartbeat beat) {
-    session.lastHeard = MonotonicTime.now(loop);
+    session.lastContact = MonotonicTime.now(loop);
     silence.renew(session.node, timing());
     session.send(
         new ToNode.HeartbeatHeard(
@@ -174,7 +174,7 @@ final class NodeLiveness {
       LOG.info("node {} ({}) is down: its lease has expired", node.hostname(), id);
       Node down = node.withStatus(node.status().withLeaseExpired(tx.now()));
       tx.put(down);
-      giveUpLater(down);
+      scheduleOrphaning(down);
     }
   }
 
@@ -196,7 +196,7 @@ final class NodeLiveness {
       Node told = node.withStatus(status.to(status.state(), why, status.since()));
       tx.put(told);
       if (status.state() == NodeState.DISCONNECTED) {
-        expectBack(told);
+        awaitReconnect(told);
       }
     }
   }
@@ -205,7 +205,7 @@ final class NodeLiveness {
    * Checks whether a node has exceeded the rate limit for registrations, and counts the attempt if
    * it has not. Rejected attempts are not counted, so a node that keeps retrying is not locked out.
    */
-  boolean tooOften(NodeId node) {
+  boolean exceedsRegistrationRate(NodeId node) {
     ArrayDeque<MonotonicTime> recent =
         registrations.computeIfAbsent(node, id -> new ArrayDeque<>());
     MonotonicTime now = MonotonicTime.now(loop);
@@ -271,7 +271,7 @@ final class NodeLiveness {
       return;
     }
     MonotonicTime now = MonotonicTime.now(loop);
-    Duration silent = session.lastHeard.until(now);
+    Duration silent = session.lastContact.until(now);
     Duration grace = grace(DockerTiming.GRACE_BEATS);
     if (silence.isRunning(session.node)) {
       // Schedules another check without marking the node as down. The swarm has a configured
@@ -317,14 +317,14 @@ final class NodeLiveness {
     tx.put(marked);
     if (state == NodeState.DOWN) {
       LOG.info("node {} ({}) is down: {}", node.hostname(), id, message);
-      giveUpLater(marked);
+      scheduleOrphaning(marked);
     } else if (state == NodeState.DISCONNECTED) {
       disconnectedAt.remove(id);
-      expectBack(marked);
+      awaitReconnect(marked);
     }
   }
 
-  private void expectBack(Node node) {
+  private void awaitReconnect(Node node) {
     Control present = control;
     if (present != null) {
       MonotonicTime now = MonotonicTime.now(loop);
@@ -348,7 +348,7 @@ final class NodeLiveness {
    * {@code ClusterSpec.orphanAfter}. Without this, the tasks would stay in the task history
    * forever.
    */
-  private void giveUpLater(Node node) {
+  private void scheduleOrphaning(Node node) {
     Control present = control;
     if (present == null) {
       return;
@@ -429,7 +429,7 @@ final class NodeLiveness {
         silence.renew(node.id(), NodeTiming.of(tx.cluster().spec()));
       }
       if (node.status().state() == NodeState.DOWN) {
-        giveUpLater(node);
+        scheduleOrphaning(node);
       } else {
         unmarked.add(node.id());
         reconnectGrace.note(tx, node.id());

@@ -31,7 +31,7 @@ final class ReconnectGrace {
   static final int ELECTION_BEATS = 6;
 
   /** The leader extends the reconnect timeout when at least this many nodes have no session. */
-  private static final int MANY = 250;
+  private static final int MIN_AWAITED_NODES = 250;
 
   private static final Duration PER_NODE = Duration.ofMillis(20);
 
@@ -61,10 +61,12 @@ final class ReconnectGrace {
     Node node = tx.node(id);
     NodeState state = node == null ? NodeState.DOWN : node.status().state();
     if (state == NodeState.READY || state == NodeState.DOWN) {
-      if (awaited.remove(id) && awaited.size() < fewest && lasts()) {
+      if (awaited.remove(id) && awaited.size() < fewest && isExtended()) {
         waitForTheRest(tx);
       }
-    } else if (awaited.add(id) && awaited.size() >= MANY && (awaited.size() > peak || !lasts())) {
+    } else if (awaited.add(id)
+        && awaited.size() >= MIN_AWAITED_NODES
+        && (awaited.size() > peak || !isExtended())) {
       peak = awaited.size();
       waitForTheRest(tx);
     }
@@ -89,7 +91,7 @@ final class ReconnectGrace {
   }
 
   /** Checks whether the extra time that the leader gives nodes to reconnect has not elapsed yet. */
-  private boolean lasts() {
+  private boolean isExtended() {
     return until.isAfter(MonotonicTime.now(loop));
   }
 
@@ -99,7 +101,7 @@ final class ReconnectGrace {
    * is in effect at all.
    */
   boolean covers(@Nullable Node node) {
-    return lasts() && (node == null || !isSilentManager(node));
+    return isExtended() && (node == null || !isSilentManager(node));
   }
 
   /**

@@ -30,7 +30,7 @@ final class Session {
   final Map<Long, StreamSwitch.Listener> streams = new ConcurrentHashMap<>();
 
   private long sequence;
-  MonotonicTime lastHeard;
+  MonotonicTime lastContact;
 
   /** Whether the node has announced that it is stopping its tasks in order to shut down. */
   boolean closing;
@@ -47,7 +47,7 @@ final class Session {
     this.id = id;
     this.node = node;
     this.out = out;
-    this.lastHeard = now;
+    this.lastContact = now;
   }
 
   boolean isOfSoleProcess() {

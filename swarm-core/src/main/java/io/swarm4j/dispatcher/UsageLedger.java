@@ -77,7 +77,8 @@ final class UsageLedger implements Reconciler {
    *     checkpoint
    * @return the totals that have changed but are not stored by this call
    */
-  List<Sample> take(Transaction tx, @Nullable NodeId node, List<Sample> samples, boolean store) {
+  List<Sample> addSamples(
+      Transaction tx, @Nullable NodeId node, List<Sample> samples, boolean store) {
     List<Sample> changed = new ArrayList<>();
     for (Sample sample : samples) {
       Task task = tx.task(sample.task());

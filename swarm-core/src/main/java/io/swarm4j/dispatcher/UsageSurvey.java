@@ -63,7 +63,7 @@ final class UsageSurvey {
   private final Set<NodeId> waiting = new LinkedHashSet<>();
   private final Map<NodeId, List<Sample>> samples = new LinkedHashMap<>();
   private final Map<NodeId, Missing> missing = new LinkedHashMap<>();
-  private final CompletableFuture<Void> heard = new CompletableFuture<>();
+  private final CompletableFuture<Void> allResponded = new CompletableFuture<>();
   private boolean concluded;
   private CompletionStage<Void> remembered = CompletableFuture.completedFuture(null);
 
@@ -108,9 +108,9 @@ final class UsageSurvey {
             () -> nodes.forEach(node -> failed(node, "did not answer in time")));
     nodes.forEach(this::ask);
     if (nodes.isEmpty()) {
-      heard.complete(null);
+      allResponded.complete(null);
     }
-    return heard.thenCompose(
+    return allResponded.thenCompose(
         done -> {
           limit.cancel();
           return writes
@@ -150,7 +150,7 @@ final class UsageSurvey {
         writes.offer(
             tx -> {
               var unused =
-                  handover.share(tx, ledger.take(tx, node.id(), measured.samples(), false));
+                  handover.share(tx, ledger.addSamples(tx, node.id(), measured.samples(), false));
             });
         return;
       }
@@ -179,14 +179,14 @@ final class UsageSurvey {
       missing.put(node.id(), new Missing(node.id(), reason, unmeasured));
     }
     if (waiting.isEmpty()) {
-      heard.complete(null);
+      allResponded.complete(null);
     }
   }
 
   private UsageReport conclude(Transaction tx) {
     concluded = true;
     List<Sample> changed = new ArrayList<>();
-    samples.forEach((node, its) -> changed.addAll(ledger.take(tx, node, its, false)));
+    samples.forEach((node, its) -> changed.addAll(ledger.addSamples(tx, node, its, false)));
     if (query.checkpoint()) {
       ledger.checkpoint(tx);
     } else {
@@ -209,7 +209,7 @@ final class UsageSurvey {
 
   private UsageReport report(State state) {
     Sums sums = new Sums(state);
-    Map<TaskId, Usage> present = present(state);
+    Map<TaskId, Usage> present = currentUsage(state);
     Map<TaskId, Usage> tasks = new LinkedHashMap<>();
     for (Task task : tasks(state)) {
       Usage usage = cumulative(ledger.accountOf(state, task));
@@ -245,7 +245,7 @@ final class UsageSurvey {
    * Returns the current memory, processes and open connections of each task. The connections are
    * summed over all nodes, because several nodes can have connections to one task.
    */
-  private Map<TaskId, Usage> present(State state) {
+  private Map<TaskId, Usage> currentUsage(State state) {
     Map<TaskId, Usage> present = new HashMap<>();
     samples.forEach(
         (node, its) -> {

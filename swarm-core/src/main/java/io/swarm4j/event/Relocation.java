@@ -79,7 +79,7 @@ public record Relocation(String task, String from, String to, String why) {
     String text;
     if (!task.isDesiredAlive()) {
       text = "moved to " + move.to();
-    } else if (TaskWaits.isRefused(successor)) {
+    } else if (TaskWaits.isUnschedulable(successor)) {
       return "cannot move: " + successor.status().err();
     } else {
       text = move.to().isEmpty() ? "moving" : "moving to " + move.to();

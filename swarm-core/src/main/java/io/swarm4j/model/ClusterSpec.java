@@ -86,11 +86,11 @@ public record ClusterSpec(
   public static final int DEFAULT_DATA_PATH_PORT = 4789;
 
   private static final String ONLY_NAME = "default";
-  private static final Duration USUAL_HISTORY = Duration.ofDays(7);
-  private static final long USUAL_HISTORY_BYTES = 8_000_000;
+  private static final Duration DEFAULT_HISTORY_AGE = Duration.ofDays(7);
+  private static final long DEFAULT_HISTORY_BYTES = 8_000_000;
   private static final long MIN_HISTORY_BYTES = 10_000;
   private static final long MAX_HISTORY_BYTES = 1_000_000_000;
-  private static final int USUAL_REPLICA_LIMIT = 1_000_000;
+  private static final int DEFAULT_REPLICA_LIMIT = 1_000_000;
   private static final Duration MIN_HEARTBEAT = Duration.ofMillis(10);
 
   /** The default settings, which follow those of Docker. */
@@ -212,7 +212,7 @@ public record ClusterSpec(
         replicaLimit,
         List.of(),
         false,
-        USUAL_HISTORY,
+        DEFAULT_HISTORY_AGE,
         0,
         0);
   }
@@ -412,9 +412,9 @@ public record ClusterSpec(
     addressPools = Copies.list(addressPools);
     raftSettings = Copies.map(raftSettings);
     quotas = Copies.list(quotas);
-    replicaLimit = replicaLimit == 0 ? USUAL_REPLICA_LIMIT : replicaLimit;
-    historyAge = Copies.or(historyAge, USUAL_HISTORY);
-    historyBytes = historyBytes == 0 ? USUAL_HISTORY_BYTES : historyBytes;
+    replicaLimit = replicaLimit == 0 ? DEFAULT_REPLICA_LIMIT : replicaLimit;
+    historyAge = Copies.or(historyAge, DEFAULT_HISTORY_AGE);
+    historyBytes = historyBytes == 0 ? DEFAULT_HISTORY_BYTES : historyBytes;
     // The default port is stored as 0, so that nodes of older versions can still use this spec.
     dataPathPort = dataPathPort == DEFAULT_DATA_PATH_PORT ? 0 : dataPathPort;
     Check check = Check.of("ClusterSpec");

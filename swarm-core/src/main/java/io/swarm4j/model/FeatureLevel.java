@@ -24,7 +24,7 @@ public final class FeatureLevel {
 
   private FeatureLevel() {}
 
-  private static boolean keepsFrom(Node node, int level) {
+  private static boolean blocksLevel(Node node, int level) {
     return isDown(node)
         ? node.role() == NodeRole.MANAGER
         : node.description().featureLevel() < level;
@@ -48,7 +48,7 @@ public final class FeatureLevel {
    */
   public static List<String> lagging(Collection<Node> nodes, int level) {
     return nodes.stream()
-        .filter(node -> keepsFrom(node, level))
+        .filter(node -> blocksLevel(node, level))
         .map(node -> node.hostname() + (isDown(node) ? " (down)" : ""))
         .sorted()
         .toList();

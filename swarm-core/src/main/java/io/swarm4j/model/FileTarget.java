@@ -20,7 +20,7 @@ public record FileTarget(String name, String uid, String gid, int mode) {
   /** The directory inside a task that contains the secrets whose target is not an absolute path. */
   public static final String SECRETS = "/run/secrets/";
 
-  private static final Set<String> LEAVES = Set.of(".", "..");
+  private static final Set<String> DOT_SEGMENTS = Set.of(".", "..");
   private static final int MODE_BITS = 07777;
 
   /**
@@ -39,7 +39,7 @@ public record FileTarget(String name, String uid, String gid, int mode) {
         .that(
             name == null
                 || (!name.endsWith("/")
-                    && Arrays.stream(name.split("/")).noneMatch(LEAVES::contains)),
+                    && Arrays.stream(name.split("/")).noneMatch(DOT_SEGMENTS::contains)),
             "name",
             name,
             "a file path without . and .. that does not leave its folder")

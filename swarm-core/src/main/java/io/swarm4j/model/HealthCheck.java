@@ -85,14 +85,14 @@ public record HealthCheck(
       @Nullable Duration startPeriod,
       @Nullable Duration startInterval) {
     check.that(retries >= 0, "retries", retries, "0 (default 3) or more");
-    shortest(check, interval, "interval");
-    shortest(check, timeout, "timeout");
-    shortest(check, startPeriod, "startPeriod");
-    shortest(check, startInterval, "startInterval");
+    checkDuration(check, interval, "interval");
+    checkDuration(check, timeout, "timeout");
+    checkDuration(check, startPeriod, "startPeriod");
+    checkDuration(check, startInterval, "startInterval");
     return check;
   }
 
-  private static void shortest(Check check, @Nullable Duration value, String component) {
+  private static void checkDuration(Check check, @Nullable Duration value, String component) {
     check.duration(value, component);
     check.that(
         value == null || value.isZero() || value.isNegative() || value.compareTo(MIN_DURATION) >= 0,

@@ -148,14 +148,14 @@ public record Ip(long hi, long lo) implements Comparable<Ip> {
    */
   @Override
   public String toString() {
-    return isV4() ? toInetAddress().getHostAddress() : groups();
+    return isV4() ? toInetAddress().getHostAddress() : formatV6();
   }
 
   /**
    * Formats this address as IPv6. The longest run of two or more zero groups is abbreviated as
    * {@code ::}. If several runs are equally long, the first is abbreviated.
    */
-  private String groups() {
+  private String formatV6() {
     int from = GROUPS;
     int length = 1;
     for (int i = 0; i < GROUPS; i++) {

@@ -190,13 +190,13 @@ public final class LabelReader {
             false,
             "labels." + label,
             labels.get(label),
-            "one of " + known + " instead of the unknown label " + label + meant(label));
+            "one of " + known + " instead of the unknown label " + label + suggestion(label));
       }
     }
     check.orThrow();
   }
 
-  private String meant(String label) {
+  private String suggestion(String label) {
     return Nearest.setting(
             label.substring(prefix.length()),
             known.stream().map(each -> each.substring(prefix.length())).toList())

@@ -47,7 +47,7 @@ public final class PlacementLabels {
 
   private PlacementLabels() {}
 
-  private static String meant(String key) {
+  private static String suggestion(String key) {
     return Nearest.setting(
             key.substring(PREFIX.length()),
             ALL.stream().map(each -> each.substring(PREFIX.length())).toList())
@@ -94,7 +94,10 @@ public final class PlacementLabels {
               if (key.startsWith(PREFIX)) {
                 faults.add(
                     new Fault(
-                        Fault.Code.INVALID, "Labels", key, String.join(", ", ALL) + meant(key)));
+                        Fault.Code.INVALID,
+                        "Labels",
+                        key,
+                        String.join(", ", ALL) + suggestion(key)));
               }
             }
           }

@@ -67,7 +67,8 @@ public record PortSpec(
     bind = Copies.list(bind);
     Check check = Check.of("PortSpec");
     for (String place : bind) {
-      check.that(isPlace(place), "bind", place, "an IP address, or the name of an interface");
+      check.that(
+          isAddressOrInterface(place), "bind", place, "an IP address, or the name of an interface");
     }
     check
         .that(target >= 1 && target <= 65535, "target", target, "1 to 65535")
@@ -80,7 +81,7 @@ public record PortSpec(
   }
 
   /** Returns whether the text is an IP address or a syntactically valid interface name. */
-  private static boolean isPlace(String bind) {
+  private static boolean isAddressOrInterface(String bind) {
     if (bind.indexOf(':') < 0 && !bind.matches("[0-9.]+")) {
       return bind.matches("[^\\s/]{1,15}"); // These are the interface names that Linux accepts.
     }

@@ -52,7 +52,7 @@ final class RuleText {
     RuleText rule = new RuleText(type, text, String.join(" ", words));
     rule.options.putAll(options);
     if (malformed || rule.subject.isEmpty()) {
-      throw rule.refused(text, "a rule such as " + example);
+      throw rule.invalid(text, "a rule such as " + example);
     }
     return rule;
   }
@@ -65,7 +65,7 @@ final class RuleText {
    */
   String word() {
     if (subject.contains(" ")) {
-      throw refused(text, "one rule, or commas between rules");
+      throw invalid(text, "one rule, or commas between rules");
     }
     return subject;
   }
@@ -101,12 +101,12 @@ final class RuleText {
       return otherwise;
     }
     if (!value.matches("[0-9]{1,9}")) {
-      throw refused(value, "a whole number after " + key + "= in '" + text + "'");
+      throw invalid(value, "a whole number after " + key + "= in '" + text + "'");
     }
     return Integer.parseInt(value);
   }
 
-  private InvalidSpecException refused(String value, String accepted) {
+  private InvalidSpecException invalid(String value, String accepted) {
     return new InvalidSpecException(List.of(new Fault(Fault.Code.INVALID, type, value, accepted)));
   }
 

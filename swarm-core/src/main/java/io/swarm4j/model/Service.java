@@ -501,12 +501,15 @@ public record Service(
   public Service sharingSpecsOf(Service earlier) {
     List<SpecRevision> shared = new ArrayList<>(history.size());
     for (SpecRevision revision : history) {
-      shared.add(new SpecRevision(revision.version(), earlier.same(revision)));
+      shared.add(new SpecRevision(revision.version(), earlier.sharedSpec(revision)));
     }
-    return with().spec(earlier.same(new SpecRevision(specVersion, spec))).history(shared).build();
+    return with()
+        .spec(earlier.sharedSpec(new SpecRevision(specVersion, spec)))
+        .history(shared)
+        .build();
   }
 
-  private ServiceSpec same(SpecRevision other) {
+  private ServiceSpec sharedSpec(SpecRevision other) {
     ServiceSpec own = specAt(other.version());
     return own != null && own.equals(other.spec()) ? own : other.spec();
   }

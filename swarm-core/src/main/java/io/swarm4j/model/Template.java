@@ -214,7 +214,7 @@ public final class Template {
   public boolean isPlain() {
     return mistakes.isEmpty()
         && parts.stream().noneMatch(Block.class::isInstance)
-        && certain().allMatch(Literal.class::isInstance);
+        && unconditionalTerms().allMatch(Literal.class::isInstance);
   }
 
   /**
@@ -223,7 +223,7 @@ public final class Template {
    */
   public List<String> labels() {
     String prefix = Group.LABELS + ".";
-    return certain()
+    return unconditionalTerms()
         .flatMap(
             term ->
                 term instanceof Reference field
@@ -239,7 +239,7 @@ public final class Template {
    * performs} Lookups that are conditional or have a computed name are not included.
    */
   public List<Call> calls() {
-    return certain()
+    return unconditionalTerms()
         .flatMap(
             term ->
                 term instanceof Application call
@@ -252,21 +252,25 @@ public final class Template {
   }
 
   /** Returns the terms that are evaluated in every expansion, regardless of any condition. */
-  private Stream<Term> certain() {
+  private Stream<Term> unconditionalTerms() {
     return parts.stream()
         .filter(part -> !(part instanceof Text))
         .flatMap(
-            part -> certain((part instanceof Block block ? block.head() : (Action) part).value()));
+            part ->
+                unconditionalTerms(
+                    (part instanceof Block block ? block.head() : (Action) part).value()));
   }
 
-  private static Stream<Term> certain(Term term) {
+  private static Stream<Term> unconditionalTerms(Term term) {
     if (!(term instanceof Application call)) {
       return Stream.of(term);
     }
     boolean lazy = call.function().equals("and") || call.function().equals("or");
     return Stream.concat(
         Stream.of(term),
-        call.arguments().stream().limit(lazy ? 1 : Long.MAX_VALUE).flatMap(Template::certain));
+        call.arguments().stream()
+            .limit(lazy ? 1 : Long.MAX_VALUE)
+            .flatMap(Template::unconditionalTerms));
   }
 
   /**

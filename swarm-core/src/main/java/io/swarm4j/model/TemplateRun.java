@@ -33,7 +33,7 @@ final class TemplateRun {
   /** The maximum number of characters that {@code urlquery} produces for one input character. */
   private static final int URL_GROWTH = 9;
 
-  private static final String OF_SERVICE =
+  private static final String EXPECTED_REFERENCE =
       "a label, secret, config or variable that this service has";
 
   private final Template.Values values;
@@ -132,18 +132,18 @@ final class TemplateRun {
     if (block.keyword().equals("range") && !(value instanceof Map)) {
       throw new Mistake(".Service.Labels as the argument of range");
     } else if (!TemplateFunctions.isTrue(value)) {
-      turn(block, false, value, value);
+      runBranch(block, false, value, value);
     } else if (block.keyword().equals("range")) {
-      ((Map<?, ?>) value).forEach((key, each) -> turn(block, true, key, each));
+      ((Map<?, ?>) value).forEach((key, each) -> runBranch(block, true, key, each));
     } else {
-      turn(block, true, value, value);
+      runBranch(block, true, value, value);
     }
   }
 
   /**
    * Evaluates either the body or the {@code else} branch of a block once, in a new variable scope.
    */
-  private void turn(Block block, boolean body, Object key, Object value) {
+  private void runBranch(Block block, boolean body, Object key, Object value) {
     spend(0);
     scopes.push(new HashMap<>());
     if (body && !block.keyword().equals("if")) {
@@ -204,7 +204,7 @@ final class TemplateRun {
     if (path.isEmpty()) {
       return of;
     } else if (of instanceof Map<?, ?> map) {
-      return present(map.get(path), "label " + path);
+      return requireValue(map.get(path), "label " + path);
     } else if (!(of instanceof Group group)) {
       throw Mistake.unknown();
     } else {
@@ -224,9 +224,9 @@ final class TemplateRun {
     throw Mistake.unknown();
   }
 
-  private static Object present(@Nullable Object value, String what) {
+  private static Object requireValue(@Nullable Object value, String what) {
     if (value == null) {
-      throw new Located(what, new Mistake(Fault.Code.UNKNOWN_REFERENCE, OF_SERVICE));
+      throw new Located(what, new Mistake(Fault.Code.UNKNOWN_REFERENCE, EXPECTED_REFERENCE));
     }
     return value;
   }
@@ -234,7 +234,7 @@ final class TemplateRun {
   private Object apply(Application application) {
     String name = application.function();
     if (name.equals("and") || name.equals("or")) {
-      return firstThatIs(
+      return evaluateShortCircuit(
           name.equals("or"),
           TemplateFunctions.count(name, application.arguments(), 1, Integer.MAX_VALUE));
     }
@@ -254,7 +254,7 @@ final class TemplateRun {
     if (found == null && !name.equals("env")) {
       // Omits the function's argument from the error, because the argument may be the content of a
       // secret. The error quotes the template's source text instead.
-      throw new Mistake(Fault.Code.UNKNOWN_REFERENCE, OF_SERVICE);
+      throw new Mistake(Fault.Code.UNKNOWN_REFERENCE, EXPECTED_REFERENCE);
     }
     return Objects.requireNonNullElse(found, "");
   }
@@ -264,7 +264,7 @@ final class TemplateRun {
    * the last value if there is no such value. This gives {@code and} and {@code or} their
    * short-circuit behavior.
    */
-  private Object firstThatIs(boolean truth, List<Term> terms) {
+  private Object evaluateShortCircuit(boolean truth, List<Term> terms) {
     Object value = truth;
     for (Term term : terms) {
       value = value(term);

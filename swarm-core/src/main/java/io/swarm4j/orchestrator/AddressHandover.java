@@ -29,11 +29,11 @@ final class AddressHandover {
    * The tasks that are waiting for an IP address and are not replacing a running task. When an
    * address is released, these tasks compete for it with the tasks that are replacements.
    */
-  private final Set<TaskId> rivals = new LinkedHashSet<>();
+  private final Set<TaskId> competitors = new LinkedHashSet<>();
 
   void clear() {
     successors.clear();
-    rivals.clear();
+    competitors.clear();
   }
 
   /**
@@ -42,9 +42,9 @@ final class AddressHandover {
    */
   void consider(Task task) {
     if (lacksAddress(task)) {
-      (task.takeover() == null ? rivals : successors).add(task.id());
-    } else if (!rivals.isEmpty()) {
-      rivals.remove(task.id());
+      (task.takeover() == null ? competitors : successors).add(task.id());
+    } else if (!competitors.isEmpty()) {
+      competitors.remove(task.id());
     }
   }
 
@@ -65,7 +65,7 @@ final class AddressHandover {
       return;
     }
     successors.removeIf(id -> !lacksAddress(tx.task(id)));
-    rivals.removeIf(id -> !lacksAddress(tx.task(id)));
+    competitors.removeIf(id -> !lacksAddress(tx.task(id)));
     for (TaskId id : successors) {
       Task next = Objects.requireNonNull(tx.task(id));
       Takeover takeover = Objects.requireNonNull(next.takeover());
@@ -97,7 +97,7 @@ final class AddressHandover {
   }
 
   private boolean hasRival(State state, Task next) {
-    return rivals.stream()
+    return competitors.stream()
         .map(id -> Objects.requireNonNull(state.task(id)))
         .anyMatch(rival -> Objects.equals(rival.status().reason(), next.status().reason()));
   }

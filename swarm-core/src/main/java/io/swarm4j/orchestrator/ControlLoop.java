@@ -189,7 +189,7 @@ public final class ControlLoop implements AutoCloseable {
       beginIfNew(tx);
       takeRequests(tx, taken);
       takeDuties(tx, taken);
-      followUp(tx);
+      runReconcilers(tx);
       taken.forEach(outcome -> outcome.turnEnds(tx));
     } catch (RuntimeException | Error fault) {
       abandon(taken, fault);
@@ -271,7 +271,7 @@ public final class ControlLoop implements AutoCloseable {
    * Passes the new changes to each reconciler in order, and repeats this until no reconciler writes
    * anything. Stops early if the transaction is full or the round limit is reached.
    */
-  private void followUp(StoreTransaction tx) {
+  private void runReconcilers(StoreTransaction tx) {
     int read = 0;
     for (int round = 0; round < MAX_ROUNDS; round++) {
       boolean any = false;

@@ -114,7 +114,8 @@ final class Dependencies {
     for (Service dependent : state.in(service.scope()).services()) {
       if (dependent.isRemoved()
           && asksToEndBefore(dependent, service)
-          && state.tasksOf(dependent.id()).stream().anyMatch(task -> stillEnds(state, task))) {
+          && state.tasksOf(dependent.id()).stream()
+              .anyMatch(task -> isStillStopping(state, task))) {
         return true;
       }
     }
@@ -130,7 +131,7 @@ final class Dependencies {
   }
 
   /** Checks whether a task has not terminated yet and is on a node that is not down. */
-  private static boolean stillEnds(State state, Task task) {
+  private static boolean isStillStopping(State state, Task task) {
     Node node = task.nodeId() == null ? null : state.node(task.nodeId());
     return !task.state().isTerminal()
         && node != null

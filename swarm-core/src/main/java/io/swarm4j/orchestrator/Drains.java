@@ -55,7 +55,7 @@ final class Drains {
     if (node == null) {
       return;
     }
-    Drain drain = present(tx, node);
+    Drain drain = currentDrain(tx, node);
     if (drain == null ? node.drain() != null : !drain.equals(node.drain())) {
       tx.put(node.withDrain(drain));
     }
@@ -83,7 +83,7 @@ final class Drains {
         control, drain.since(), Duration.between(drain.since(), drain.until()));
   }
 
-  private static @Nullable Drain present(Transaction tx, Node node) {
+  private static @Nullable Drain currentDrain(Transaction tx, Node node) {
     if (node.spec().availability() != Availability.DRAIN) {
       return null;
     }

@@ -51,7 +51,7 @@ final class FenceGate {
    * of the same job.
    */
   static List<Task> holders(Transaction tx, ServiceId service, SlotKey slot, int iteration) {
-    List<Task> holders = new ArrayList<>(ofRemovedNamesakes(tx, service, slot));
+    List<Task> holders = new ArrayList<>(tasksOfRemovedSameNameServices(tx, service, slot));
     holders.addAll(tx.tasksIn(service, slot));
     holders.removeIf(
         task ->
@@ -72,7 +72,7 @@ final class FenceGate {
    * differ, or one may be a singleton and the other sharded. In that case, the tasks of all slots
    * of the removed service are considered.
    */
-  static List<Task> ofRemovedNamesakes(Transaction tx, ServiceId id, SlotKey slot) {
+  static List<Task> tasksOfRemovedSameNameServices(Transaction tx, ServiceId id, SlotKey slot) {
     Service service = tx.service(id);
     if (service == null || !service.spec().isFenced()) {
       return List.of();

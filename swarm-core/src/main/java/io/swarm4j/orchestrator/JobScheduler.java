@@ -79,7 +79,7 @@ public final class JobScheduler implements Reconciler {
       if (change.after() instanceof Service after && after.spec().mode().isJob()) {
         Service present = tx.service(after.id());
         if (present != null) {
-          boolean anew = change.before() instanceof Service was && isOtherwise(was, after);
+          boolean anew = change.before() instanceof Service was && hasScheduleChanged(was, after);
           check(tx, anew ? continueFrom(tx, present, tx.now()) : present);
         }
       } else if (change.before() instanceof Service gone && change.after() == null) {
@@ -88,7 +88,7 @@ public final class JobScheduler implements Reconciler {
     }
   }
 
-  private static boolean isOtherwise(Service before, Service after) {
+  private static boolean hasScheduleChanged(Service before, Service after) {
     return !Objects.equals(
         before.spec().effectiveJob().schedule(), after.spec().effectiveJob().schedule());
   }
@@ -106,7 +106,7 @@ public final class JobScheduler implements Reconciler {
     if (service.isRemoved() || !service.spec().mode().isJob()) {
       return;
     }
-    Service present = makeUp(tx, service);
+    Service present = startQueuedRun(tx, service);
     watchDeadlines(tx, present);
     JobSchedule schedule = present.spec().effectiveJob().schedule();
     if (schedule == null) {
@@ -170,7 +170,7 @@ public final class JobScheduler implements Reconciler {
   }
 
   /** Starts the oldest queued run of a job, if the job's concurrency limit now allows it. */
-  private static Service makeUp(Transaction tx, Service service) {
+  private static Service startQueuedRun(Transaction tx, Service service) {
     JobStatus status = JobWrites.status(tx, service);
     if (status.waiting().isEmpty() || !JobWrites.mayStart(service)) {
       return service;

@@ -49,7 +49,7 @@ final class JobServices {
    * Returns false if the transaction reached its size limit before all runs were handled.
    */
   boolean reconcile(Transaction tx, Service service) {
-    Service present = welcome(tx, takeNotice(tx, service));
+    Service present = reopenForNewNodes(tx, applySpecChange(tx, service));
     for (JobRun run : JobWrites.status(tx, present).active()) {
       Slots slots = survey(tx, present, run);
       if (!fill(tx, present, run, slots)) {
@@ -67,7 +67,7 @@ final class JobServices {
    * Handles a change of the job's spec. A job that runs whenever its spec changes cancels its
    * active runs and starts a new run. Other jobs let their active runs finish.
    */
-  private static Service takeNotice(Transaction tx, Service service) {
+  private static Service applySpecChange(Transaction tx, Service service) {
     JobStatus status = JobWrites.status(tx, service);
     if (service.job() != null && status.specVersion() == service.specVersion()) {
       return service;
@@ -93,7 +93,7 @@ final class JobServices {
    * Reopens the finished run of a global job if an eligible node has not run the job yet. This
    * applies only to jobs that run as soon as they are created or changed.
    */
-  private Service welcome(Transaction tx, Service service) {
+  private Service reopenForNewNodes(Transaction tx, Service service) {
     JobRun last = JobWrites.status(tx, service).latest();
     if (!(service.spec().mode() instanceof ServiceMode.GlobalJob)
         || !service.spec().effectiveJob().runsAtOnce()

@@ -28,7 +28,7 @@ public final class LocalData {
 
   /** Checks whether the tasks of a spec mount a volume whose data stays on their node. */
   public static boolean isKept(ServiceSpec spec) {
-    return VolumeHomes.isKept(spec);
+    return VolumeHomes.hasLocalData(spec);
   }
 
   /**
@@ -46,7 +46,7 @@ public final class LocalData {
    */
   public static @Nullable NodeId onlyHome(
       State state, ServiceId service, ServiceSpec spec, SlotKey slot) {
-    return VolumeHomes.onlyHome(state, service, spec, slot);
+    return VolumeHomes.requiredHome(state, service, spec, slot);
   }
 
   /**

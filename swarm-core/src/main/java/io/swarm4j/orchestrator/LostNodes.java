@@ -42,7 +42,7 @@ final class LostNodes {
 
   private final Consumer<NodeId> recheck;
   private final Map<TaskId, Instant> moving = new LinkedHashMap<>();
-  private final Set<NodeId> crowded = new LinkedHashSet<>();
+  private final Set<NodeId> throttledNodes = new LinkedHashSet<>();
   private final Set<Due> planned = new HashSet<>();
   private int limit;
 
@@ -66,7 +66,7 @@ final class LostNodes {
 
   void end() {
     moving.clear();
-    crowded.clear();
+    throttledNodes.clear();
     planned.clear();
   }
 
@@ -92,13 +92,13 @@ final class LostNodes {
     return change.after() == null
         || !task.state().isBefore(TaskState.RUNNING)
         || !task.isDesiredAlive()
-        || TaskWaits.isRefused(task);
+        || TaskWaits.isUnschedulable(task);
   }
 
   private void letOthersMove() {
-    if (!crowded.isEmpty()) {
-      List<NodeId> waiting = List.copyOf(crowded);
-      crowded.clear();
+    if (!throttledNodes.isEmpty()) {
+      List<NodeId> waiting = List.copyOf(throttledNodes);
+      throttledNodes.clear();
       waiting.forEach(recheck);
     }
   }
@@ -149,8 +149,8 @@ final class LostNodes {
         return false;
       }
     }
-    if (isCrowded(tx)) {
-      crowded.add(id);
+    if (isStormLimitReached(tx)) {
+      throttledNodes.add(id);
       note(
           tx,
           task,
@@ -183,7 +183,7 @@ final class LostNodes {
     }
   }
 
-  private boolean isCrowded(Transaction tx) {
+  private boolean isStormLimitReached(Transaction tx) {
     double share = tx.cluster().spec().stormLimit();
     if (share == 0) {
       return false;

@@ -109,7 +109,7 @@ final class Moves {
     if (isUnderWay(state, successor)) {
       follow(successor);
     } else if (!Takeovers.predecessors(state, successor).isEmpty()) {
-      limitStay(successor);
+      scheduleTimeout(successor);
     }
   }
 
@@ -117,14 +117,14 @@ final class Moves {
     underWay
         .computeIfAbsent(successor.serviceId(), any -> new LinkedHashSet<>())
         .add(successor.id());
-    limitStay(successor);
+    scheduleTimeout(successor);
   }
 
   /**
    * Starts the timer that limits how long a task's move to another node may take. No timer is
    * started if a node drain caused the move, because the drain has its own timeout.
    */
-  private void limitStay(Task successor) {
+  private void scheduleTimeout(Task successor) {
     Takeover takeover = successor.takeover();
     if (takeover != null && takeover.cause() != Cause.DRAIN) {
       control.after(
@@ -352,7 +352,7 @@ final class Moves {
         && service != null
         && task.isDesiredAlive()
         && !service.isRemoved()
-        && isCalledFor(tx, service, task, departure.cause())) {
+        && isMoveNeeded(tx, service, task, departure.cause())) {
       leave(tx, service, task, departure);
     }
   }
@@ -369,7 +369,7 @@ final class Moves {
       }
       for (Task successor : Takeovers.movesOf(tx, task)) {
         Takeover takeover = successor.takeover();
-        if (takeover != null && !isCalledFor(tx, service, task, takeover.cause())) {
+        if (takeover != null && !isMoveNeeded(tx, service, task, takeover.cause())) {
           TaskWrites.remove(
               tx, successor, "the task's predecessor no longer has to leave its node");
         }
@@ -377,7 +377,7 @@ final class Moves {
     }
   }
 
-  private static boolean isCalledFor(State state, Service service, Task task, Cause cause) {
+  private static boolean isMoveNeeded(State state, Service service, Task task, Cause cause) {
     Node node = state.node(Objects.requireNonNull(task.nodeId()));
     if (node == null) {
       // No move is needed, because the tasks of a removed node are replaced as lost tasks instead.
@@ -403,7 +403,8 @@ final class Moves {
       return;
     }
     MovePolicy policy = MovePolicy.orDefault(service.spec().labels());
-    int free = mostMoves(service, policy, Takeovers.wanted(tx, service)) - movesOf(tx, service);
+    int free =
+        maxParallelMoves(service, policy, Takeovers.wanted(tx, service)) - movesOf(tx, service);
     for (Iterator<Map.Entry<TaskId, Departure>> i = waiting.entrySet().iterator();
         i.hasNext() && free > 0; ) {
       if (tx.isFull()) {
@@ -416,7 +417,7 @@ final class Moves {
       if (task != null
           && task.isDesiredAlive()
           && !Takeovers.hasSuccessor(tx, task)
-          && isCalledFor(tx, service, task, next.getValue().cause())) {
+          && isMoveNeeded(tx, service, task, next.getValue().cause())) {
         follow(begin(tx, service, task, next.getValue()));
         free--;
       }
@@ -433,7 +434,7 @@ final class Moves {
    * starting the new one, but allows no task to be unavailable. Every move of such a service is
    * blocked until its timeout. Starting all moves at once lets these timeouts run concurrently.
    */
-  private static int mostMoves(Service service, MovePolicy policy, int wanted) {
+  private static int maxParallelMoves(Service service, MovePolicy policy, int wanted) {
     boolean stuck =
         policy.maxMissing().of(wanted) == 0
             && service.spec().effectiveUpdate().order() == UpdateOrder.STOP_FIRST;

@@ -159,7 +159,8 @@ final class PendingStarts {
    * has to wait for.
    */
   static List<Task> endingIn(Transaction tx, ServiceId service, SlotKey slot) {
-    List<Task> ending = new ArrayList<>(FenceGate.ofRemovedNamesakes(tx, service, slot));
+    List<Task> ending =
+        new ArrayList<>(FenceGate.tasksOfRemovedSameNameServices(tx, service, slot));
     tx.tasksIn(service, slot).stream()
         .filter(task -> !task.isDesiredAlive())
         .filter(task -> mustBeAwaited(tx, task))
@@ -216,7 +217,7 @@ final class PendingStarts {
    * Notes that an old task has just been ordered to stop. If a replacement task is waiting for the
    * old task to terminate, this starts the timeout after which the replacement stops waiting.
    */
-  void toldToEnd(Transaction tx, TaskId predecessor) {
+  void onStopRequested(Transaction tx, TaskId predecessor) {
     if (living.remove(predecessor)) {
       giveUpLater(tx, predecessor);
     }

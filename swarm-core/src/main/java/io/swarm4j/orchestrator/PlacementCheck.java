@@ -51,7 +51,7 @@ final class PlacementCheck {
     if (LocalData.isKept(spec)) {
       NodeId home = LocalData.home(state, service.id(), slot);
       Node node = home == null ? null : state.node(home);
-      if (node != null && !takes(node, Set.of()) && node.id().equals(oneAfter(old))) {
+      if (node != null && !takes(node, Set.of()) && node.id().equals(nodeWithRoomAfter(old))) {
         // The node with the slot's volume data can take the new task only after the old task has
         // stopped. Returning false makes the old task stop first, so that the new task can run on
         // that node.
@@ -76,7 +76,7 @@ final class PlacementCheck {
    * Finds a node on which a new task could run once the {@code old} tasks have stopped. Only the
    * nodes of the {@code old} tasks are considered. Returns null if none of them is suitable.
    */
-  @Nullable NodeId oneAfter(List<Task> old) {
+  @Nullable NodeId nodeWithRoomAfter(List<Task> old) {
     Set<TaskId> gone = old.stream().map(Task::id).collect(Collectors.toSet());
     for (Task task : old) {
       Node own = task.nodeId() == null ? null : state.node(task.nodeId());

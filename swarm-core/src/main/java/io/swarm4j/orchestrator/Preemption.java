@@ -61,7 +61,7 @@ public final class Preemption implements Reconciler {
    */
   private final List<TaskId> arrived = new ArrayList<>();
 
-  private @Nullable Timer nextLook;
+  private @Nullable Timer nextCheck;
 
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
@@ -155,16 +155,16 @@ public final class Preemption implements Reconciler {
   }
 
   private void plan(Duration delay) {
-    if (nextLook != null) {
-      nextLook.cancel();
+    if (nextCheck != null) {
+      nextCheck.cancel();
     }
-    nextLook = waiting.isEmpty() ? null : control.after(delay, this::check);
+    nextCheck = waiting.isEmpty() ? null : control.after(delay, this::check);
   }
 
   private void checkArrived(Transaction tx) {
     search(tx, arrived);
     arrived.clear();
-    if (nextLook == null) {
+    if (nextCheck == null) {
       plan(PAUSE);
     }
   }
@@ -300,6 +300,6 @@ public final class Preemption implements Reconciler {
   public void end() {
     waiting.clear();
     arrived.clear();
-    nextLook = null;
+    nextCheck = null;
   }
 }

@@ -107,7 +107,8 @@ public final class RestartSupervisor implements Reconciler {
               task ->
                   PendingStarts.mustBeAwaited(tx, task) || PendingStarts.holdsRoomOf(task, newest))
           .forEach(task -> awaited.add(task.id()));
-      FenceGate.ofRemovedNamesakes(tx, service.id(), slot).forEach(task -> awaited.add(task.id()));
+      FenceGate.tasksOfRemovedSameNameServices(tx, service.id(), slot)
+          .forEach(task -> awaited.add(task.id()));
       Task last = tasks.size() == 1 ? null : tasks.get(tasks.size() - 2);
       Duration delay = delay(tx, policy, history, last);
       Instant due = tx.now().plus(ClockSteps.remaining(control, newest.meta().createdAt(), delay));
@@ -140,12 +141,12 @@ public final class RestartSupervisor implements Reconciler {
     if (removed || task.state().isTerminal()) {
       starts.ended(task.id(), tx);
     } else if (task.status().isStopping()) {
-      lingers(tx, task.id());
+      handleStuckTask(tx, task.id());
     }
     if (removed || !task.isDesiredAlive()) {
       starts.forget(task.id());
       if (!removed && !task.state().isTerminal()) {
-        starts.toldToEnd(tx, task.id());
+        starts.onStopRequested(tx, task.id());
       }
     } else {
       starts.awaitGate(tx, task);
@@ -165,7 +166,7 @@ public final class RestartSupervisor implements Reconciler {
    * two cases. Either the service forbids the two tasks from running at the same time, or the
    * restart policy depends on how the old task terminates.
    */
-  private void lingers(Transaction tx, TaskId id) {
+  private void handleStuckTask(Transaction tx, TaskId id) {
     Task task = tx.task(id);
     Service service = task == null ? null : tx.service(task.serviceId());
     if (task == null || service == null || tx.specOf(task).isFenced()) {
@@ -245,7 +246,7 @@ public final class RestartSupervisor implements Reconciler {
     if (old.specVersion() == service.specVersion()) {
       history.restarted(policy, old, now);
     }
-    Instant due = TaskEnds.isWithItsNode(old) ? now : now.plus(delay(tx, policy, history, old));
+    Instant due = TaskEnds.endedWithNode(old) ? now : now.plus(delay(tx, policy, history, old));
     if (earlier != null && earlier.due(control).isAfter(due)) {
       due = earlier.due(control);
     }

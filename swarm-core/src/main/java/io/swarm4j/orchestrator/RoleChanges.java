@@ -81,11 +81,11 @@ public final class RoleChanges implements Reconciler {
       LOG.info("node {} ({}) becomes a manager", node.hostname(), node.id());
       tx.put(node.withRole(NodeRole.MANAGER).withManager(new ManagerStatus(false, false, "")));
     } else {
-      takeOut(node);
+      removeFromGroup(node);
     }
   }
 
-  private void takeOut(Node node) {
+  private void removeFromGroup(Node node) {
     Control asked = control;
     if (asked == null) {
       return;
@@ -139,7 +139,7 @@ public final class RoleChanges implements Reconciler {
       return;
     }
     if (version == null || node.meta().version() != version) {
-      takeOut(node);
+      removeFromGroup(node);
       return;
     }
     LOG.info("node {} ({}) is a worker now", node.hostname(), id);

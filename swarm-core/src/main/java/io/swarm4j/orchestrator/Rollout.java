@@ -59,9 +59,9 @@ final class Rollout {
   private final ArrayDeque<SlotKey> waiting;
 
   /** The slots that were skipped because no node could take their new task. */
-  private final Set<SlotKey> withoutPlace = new TreeSet<>();
+  private final Set<SlotKey> unschedulable = new TreeSet<>();
 
-  private Set<SlotKey> toldToWait = Set.of();
+  private Set<SlotKey> reportedUnschedulable = Set.of();
 
   private int total;
   private final Map<TaskId, Replacement> byNewTask = new LinkedHashMap<>();
@@ -180,7 +180,7 @@ final class Rollout {
     policy = newPolicy;
     order = newOrder;
     if (otherDeadline) {
-      limitPauses();
+      scheduleProgressCheck();
     }
   }
 
@@ -208,11 +208,11 @@ final class Rollout {
    * starts the timer that fails the roll-out when it makes no progress for that long.
    */
   void start(Transaction tx) {
-    limitPauses();
+    scheduleProgressCheck();
     step(tx);
   }
 
-  private void limitPauses() {
+  private void scheduleProgressCheck() {
     Duration deadline = policy.progressDeadline();
     if (deadline != null) {
       control.after(deadline, later -> checkProgress(later, deadline));
@@ -238,8 +238,8 @@ final class Rollout {
     if (stopped || finishing) {
       return;
     }
-    tellWhoWaits(tx);
-    if (!isThrough()) {
+    reportUnschedulable(tx);
+    if (!areAllSlotsDone()) {
       return;
     }
     boolean proven = isProven(tx, present);
@@ -273,7 +273,7 @@ final class Rollout {
   private void giveUp(Transaction tx) {
     settling = false;
     Service present = tx.service(service);
-    if (stopped || present == null || !isThrough()) {
+    if (stopped || present == null || !areAllSlotsDone()) {
       return;
     }
     if (isProven(tx, present) || tx.tasksOf(service).stream().anyMatch(Task::isDesiredAlive)) {
@@ -287,13 +287,13 @@ final class Rollout {
    * Notifies {@code outcome} of the slots that block the roll-out because no node can take their
    * new task. These slots are reported only when no other slot is being replaced.
    */
-  private void tellWhoWaits(Transaction tx) {
+  private void reportUnschedulable(Transaction tx) {
     Set<SlotKey> held = new TreeSet<>();
     if (busy == 0 && !mayStartAnother()) {
-      held.addAll(withoutPlace);
+      held.addAll(unschedulable);
     }
-    if (!stopped && !held.equals(toldToWait)) {
-      toldToWait = Set.copyOf(held);
+    if (!stopped && !held.equals(reportedUnschedulable)) {
+      reportedUnschedulable = Set.copyOf(held);
       outcome.waits(tx, this, held);
     }
   }
@@ -304,7 +304,7 @@ final class Rollout {
    * suitable if the service has affinity or topology rules.
    */
   boolean seeksNeighbors() {
-    return !withoutPlace.isEmpty() && spec.task().placement().hasRules();
+    return !unschedulable.isEmpty() && spec.task().placement().hasRules();
   }
 
   /**
@@ -312,8 +312,8 @@ final class Rollout {
    * room by now.
    */
   void recheck() {
-    waiting.addAll(withoutPlace);
-    withoutPlace.clear();
+    waiting.addAll(unschedulable);
+    unschedulable.clear();
   }
 
   /**
@@ -322,7 +322,7 @@ final class Rollout {
    */
   void add(SlotKey slot) {
     if (!waiting.contains(slot)
-        && !withoutPlace.contains(slot)
+        && !unschedulable.contains(slot)
         && !retried.contains(slot)
         && byNewTask.values().stream().noneMatch(replacement -> replacement.slot.equals(slot))) {
       waiting.add(slot);
@@ -330,14 +330,14 @@ final class Rollout {
     }
   }
 
-  private boolean isThrough() {
-    return waiting.isEmpty() && busy == 0 && withoutPlace.isEmpty() && retried.isEmpty();
+  private boolean areAllSlotsDone() {
+    return waiting.isEmpty() && busy == 0 && unschedulable.isEmpty() && retried.isEmpty();
   }
 
   private void finish(Transaction tx) {
     finishing = false;
     Service present = tx.service(service);
-    if (stopped || !isThrough()) {
+    if (stopped || !areAllSlotsDone()) {
       return;
     }
     if (present != null && !isProven(tx, present)) {
@@ -379,7 +379,7 @@ final class Rollout {
         }
       }
     }
-    if (old.isEmpty() && (begun == null || RolloutProof.isAtWork(begun))) {
+    if (old.isEmpty() && (begun == null || RolloutProof.isUpAndListening(begun))) {
       // The slot needs no update any more, because it has been removed or already runs the new
       // spec.
       return;
@@ -400,7 +400,7 @@ final class Rollout {
               ? restarts.fillAfter(tx, present, slot, 0, old)
               : begin(tx, present, slot, serving);
       if (next == null) {
-        withoutPlace.add(slot);
+        unschedulable.add(slot);
         return;
       }
     }
@@ -411,10 +411,10 @@ final class Rollout {
     busy++;
     Replacement replacement = new Replacement(slot);
     byNewTask.put(next.id(), replacement);
-    if (RolloutProof.isAtWork(next)) {
-      isRunning(tx, replacement);
+    if (RolloutProof.isUpAndListening(next)) {
+      markRunning(tx, replacement);
     } else {
-      hasNoPlace(tx, replacement, next);
+      handleUnschedulable(tx, replacement, next);
     }
   }
 
@@ -437,7 +437,7 @@ final class Rollout {
    */
   private @Nullable Task beginInPlace(
       Transaction tx, Service present, PlacementCheck places, List<Task> serving) {
-    NodeId own = places.oneAfter(serving);
+    NodeId own = places.nodeWithRoomAfter(serving);
     return own == null
         ? null
         : restarts.succeed(tx, present, serving, takeover(serving, UpdateOrder.STOP_FIRST), own);
@@ -471,12 +471,12 @@ final class Rollout {
       byNewTask.remove(task.id());
       ended(tx, replacement, task);
     } else if (RolloutProof.hasRun(task) && replacement.runningSince == null) {
-      isRunning(tx, replacement);
+      markRunning(tx, replacement);
     } else {
-      hasNoPlace(tx, replacement, task);
+      handleUnschedulable(tx, replacement, task);
     }
-    if (!toldToWait.isEmpty()) {
-      tellWhoWaits(tx);
+    if (!reportedUnschedulable.isEmpty()) {
+      reportUnschedulable(tx);
     }
   }
 
@@ -491,8 +491,8 @@ final class Rollout {
    * <p>If possible, the replacement is retried on the old task's node, where the old task then
    * stops first to make room. Otherwise the roll-out continues with the other slots.
    */
-  private void hasNoPlace(Transaction tx, Replacement replacement, Task next) {
-    if (replacement.settled || !TaskWaits.isRefused(next)) {
+  private void handleUnschedulable(Transaction tx, Replacement replacement, Task next) {
+    if (replacement.settled || !TaskWaits.isUnschedulable(next)) {
       return;
     }
     List<Task> old = Takeovers.predecessors(tx, next);
@@ -500,7 +500,7 @@ final class Rollout {
     if (old.isEmpty() || present == null) {
       settle(tx, replacement);
       return;
-    } else if (TaskWaits.isForQuota(next)) {
+    } else if (TaskWaits.isWaitingForQuota(next)) {
       // Leaves the replacement task pending, because it is blocked by its scope's quota. Trying a
       // different node would not help.
       return;
@@ -517,7 +517,7 @@ final class Rollout {
           isInPlace(next) ? null : beginInPlace(tx, present, new PlacementCheck(tx, present), old);
     }
     if (later == null) {
-      withoutPlace.add(replacement.slot);
+      unschedulable.add(replacement.slot);
       free(tx);
     } else {
       byNewTask.put(later.id(), replacement);
@@ -529,7 +529,7 @@ final class Rollout {
     return takeover != null && !takeover.startsFirst() && next.nodeId() != null;
   }
 
-  private void isRunning(Transaction tx, Replacement replacement) {
+  private void markRunning(Transaction tx, Replacement replacement) {
     replacement.runningSince = tx.now();
     lastProgress = tx.now();
     settle(tx, replacement);
@@ -603,8 +603,8 @@ final class Rollout {
         byNewTask.put(other.id(), replacement);
         // The task "other" has replaced the stopped or lost task. Counts the slot as running if
         // that replacement already runs.
-        if (RolloutProof.isAtWork(other)) {
-          isRunning(tx, replacement);
+        if (RolloutProof.isUpAndListening(other)) {
+          markRunning(tx, replacement);
         } else {
           replacement.runningSince = null;
         }

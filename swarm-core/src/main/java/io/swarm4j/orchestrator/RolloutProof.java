@@ -44,7 +44,7 @@ final class RolloutProof {
     } else if (!task.state().isTerminal()) {
       return !task.isDesiredAlive();
     }
-    return ((task.state() == TaskState.FAILED && !TaskEnds.isWithItsNode(task))
+    return ((task.state() == TaskState.FAILED && !TaskEnds.endedWithNode(task))
         || state.tasksIn(task.serviceId(), task.slot()).stream()
             .anyMatch(other -> other.generation() > task.generation()));
   }
@@ -66,14 +66,14 @@ final class RolloutProof {
    */
   static boolean hasRun(Task task) {
     TaskHealth health = task.status().health();
-    return isAtWork(task)
+    return isUpAndListening(task)
         || (RestartHistory.endedByItself(task)
             && task.status().container() != null
             && (health == null || health.state() == TaskHealth.State.HEALTHY));
   }
 
   /** Checks whether a task is running and listens on its declared ports. */
-  static boolean isAtWork(Task task) {
+  static boolean isUpAndListening(Task task) {
     return task.state() == TaskState.RUNNING
         && !(task.status().reason() instanceof Reason.AwaitingHealth);
   }

@@ -63,7 +63,7 @@ public final class ServiceWrites {
    */
   public static Service update(Transaction tx, Service service, ServiceSpec spec) {
     if (spec.equals(service.spec())) {
-      return hasFailed(service) ? tx.put(goingOn(tx, service, service)) : service;
+      return hasFailed(service) ? tx.put(resumed(tx, service, service)) : service;
     }
     if (!OutdatedTasks.isOfSameRelease(service.spec(), spec)) {
       return tx.put(release(tx, service, spec));
@@ -74,7 +74,7 @@ public final class ServiceWrites {
     Service changed = amend(tx, service, spec);
     return tx.put(
         hasFailed(service) && !hasSamePolicies(service.spec(), spec)
-            ? goingOn(tx, service, changed)
+            ? resumed(tx, service, changed)
             : changed);
   }
 
@@ -188,7 +188,7 @@ public final class ServiceWrites {
    * Returns a copy of {@code changed} whose paused roll-out is resumed. A paused rollback resumes
    * as a rollback.
    */
-  private static Service goingOn(Transaction tx, Service paused, Service changed) {
+  private static Service resumed(Transaction tx, Service paused, Service changed) {
     if (paused.hold() != null) {
       return Holds.resumed(tx, changed);
     }

@@ -271,7 +271,7 @@ public final class Takeovers {
       Optional<Dependency> awaited =
           unmet.computeIfAbsent(
               next.specVersion(), any -> Optional.ofNullable(Dependencies.unmet(tx, next)));
-      say(tx, next, awaited.map(Dependencies::text).orElse(""));
+      recordWaitReason(tx, next, awaited.map(Dependencies::text).orElse(""));
       if (awaited.isEmpty() && (spare > 0 || !takeover.isMove())) {
         takeOver(tx, takeover, predecessors(tx, next));
         i.remove();
@@ -284,7 +284,7 @@ public final class Takeovers {
    * Sets the status message of a replacement task that is prepared but waiting for a dependency.
    * {@code awaited} describes that dependency. An empty string clears the message.
    */
-  private static void say(Transaction tx, Task next, String awaited) {
+  private static void recordWaitReason(Transaction tx, Task next, String awaited) {
     if (next.status().reason() instanceof Reason.AwaitingPredecessor why
         && !next.status().err().equals(awaited)) {
       tx.put(next.withStatus(next.status().because(why, awaited)));

@@ -61,7 +61,7 @@ final class TaskWrites {
     }
     ServiceSpec spec = tx.specOf(task);
     Dependency unmet = Dependencies.unmet(tx, task.scope(), spec);
-    if (unmet != null && TaskWaits.isRefused(task)) {
+    if (unmet != null && TaskWaits.isUnschedulable(task)) {
       // The scheduler has not found a node for the task, so the task stays unchanged. Starting it
       // is tried again once it has a node.
       return task;

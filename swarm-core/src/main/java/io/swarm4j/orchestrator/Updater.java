@@ -68,7 +68,7 @@ public final class Updater implements Reconciler {
 
   private final RestartSupervisor restarts;
   private final Map<ServiceId, Rollout> rollouts = new LinkedHashMap<>();
-  private final Set<ServiceId> unjudged = new LinkedHashSet<>();
+  private final Set<ServiceId> changedServices = new LinkedHashSet<>();
 
   /** The services whose roll-out cannot start, because no node could run a new task. */
   private final Set<ServiceId> blocked = new LinkedHashSet<>();
@@ -97,7 +97,7 @@ public final class Updater implements Reconciler {
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
     releases = new Releases(newControl, tx);
-    tx.services().forEach(service -> unjudged.add(service.id()));
+    tx.services().forEach(service -> changedServices.add(service.id()));
   }
 
   @Override
@@ -129,18 +129,18 @@ public final class Updater implements Reconciler {
         room = true;
       } else if (change.after() instanceof Node after) {
         room = true;
-        unjudged.addAll(blocked);
+        changedServices.addAll(blocked);
         if (change.before() instanceof Node before && isPaused(before) && !isPaused(after)) {
-          tx.tasksOn(after.id()).forEach(this::takesPartAgain);
+          tx.tasksOn(after.id()).forEach(this::includeInRollout);
         }
       }
     }
-    for (Iterator<ServiceId> i = unjudged.iterator(); i.hasNext() && !tx.isFull(); ) {
+    for (Iterator<ServiceId> i = changedServices.iterator(); i.hasNext() && !tx.isFull(); ) {
       ServiceId id = i.next();
       i.remove();
       Service service = tx.service(id);
       if (service != null && !service.isRemoved() && !service.spec().mode().isJob()) {
-        judge(tx, service);
+        evaluate(tx, service);
       }
     }
     for (Rollout rollout : List.copyOf(rollouts.values())) {
@@ -151,7 +151,7 @@ public final class Updater implements Reconciler {
         rollout.step(tx);
       }
     }
-    if (!unjudged.isEmpty()) {
+    if (!changedServices.isEmpty()) {
       control.again();
     }
   }
@@ -194,7 +194,7 @@ public final class Updater implements Reconciler {
         && (before.specVersion() != service.specVersion()
             || (before.updateStatus() != null && service.updateStatus() == null)
             || (ServiceWrites.isPaused(before) && !ServiceWrites.isPaused(service)))) {
-      unjudged.add(service.id());
+      changedServices.add(service.id());
     }
   }
 
@@ -202,10 +202,10 @@ public final class Updater implements Reconciler {
    * Makes the service's rolling update consider a task that it has skipped because the task's node
    * was paused. Called when the node is no longer paused.
    */
-  private void takesPartAgain(Task task) {
+  private void includeInRollout(Task task) {
     Rollout rollout = rollouts.get(task.serviceId());
     if (rollout == null) {
-      unjudged.add(task.serviceId());
+      changedServices.add(task.serviceId());
     } else {
       rollout.add(task.slot());
     }
@@ -218,7 +218,7 @@ public final class Updater implements Reconciler {
     }
   }
 
-  private void judge(Transaction tx, Service service) {
+  private void evaluate(Transaction tx, Service service) {
     UpdateStatus status = service.updateStatus();
     Rollout running = rollouts.get(service.id());
     if (ServiceWrites.isPaused(service)) {
@@ -238,7 +238,7 @@ public final class Updater implements Reconciler {
     drop(service.id());
     blocked.remove(service.id());
     if (!retireOld(tx, service)) {
-      unjudged.add(service.id());
+      changedServices.add(service.id());
       return;
     }
     boolean unfinished = rollback || (status != null && status.state() == State.UPDATING);
@@ -363,7 +363,7 @@ public final class Updater implements Reconciler {
 
   private static boolean isBegun(Transaction tx, Service service, Task task) {
     return !task.state().isTerminal()
-        && !RolloutProof.isAtWork(task)
+        && !RolloutProof.isUpAndListening(task)
         && !OutdatedTasks.isOutdated(tx, service, task);
   }
 
@@ -485,7 +485,7 @@ public final class Updater implements Reconciler {
   public void end() {
     rollouts.values().forEach(Rollout::stop);
     rollouts.clear();
-    unjudged.clear();
+    changedServices.clear();
     blocked.clear();
     limited.clear();
   }
@@ -505,7 +505,8 @@ public final class Updater implements Reconciler {
       Service service = tx.service(rollout.service());
       if (service != null) {
         List<SlotKey> full = slots.stream().filter(slot -> !isLeft(tx, service, slot)).toList();
-        say(tx, service, full.isEmpty() ? "" : "no node has room for " + names(tx, service, full));
+        recordWaitReason(
+            tx, service, full.isEmpty() ? "" : "no node has room for " + names(tx, service, full));
       }
     }
 
@@ -525,7 +526,7 @@ public final class Updater implements Reconciler {
     public void unproven(Transaction tx, Rollout rollout, boolean still) {
       Service service = tx.service(rollout.service());
       if (service != null) {
-        say(tx, service, still ? "none of its tasks has run yet" : "");
+        recordWaitReason(tx, service, still ? "none of its tasks has run yet" : "");
       }
     }
 
@@ -533,7 +534,7 @@ public final class Updater implements Reconciler {
      * Records in the update status what the roll-out is waiting for. An empty text removes the
      * note.
      */
-    private static void say(Transaction tx, Service service, String awaited) {
+    private static void recordWaitReason(Transaction tx, Service service, String awaited) {
       UpdateStatus status = service.updateStatus();
       if (status != null && service.hold() == null) {
         String message = status.message().replaceFirst(WAITS + ".*", "");

@@ -71,7 +71,7 @@ final class VolumeKeeper implements Reconciler {
     control = newControl;
     UnrecordedVolumes.adoptAll(tx);
     for (Service service : tx.services()) {
-      if (VolumeHomes.isEverKept(service)) {
+      if (VolumeHomes.hasLocalDataInAnySpec(service)) {
         services.add(service.id());
         tx.tasksOf(service.id()).forEach(this::noteWaiting);
         if (VolumeCatalog.isStored(tx)) {
@@ -93,7 +93,7 @@ final class VolumeKeeper implements Reconciler {
       } else if (change.latest() instanceof Service service) {
         if (change.after() == null) {
           services.remove(service.id());
-        } else if (VolumeHomes.isEverKept(service)) {
+        } else if (VolumeHomes.hasLocalDataInAnySpec(service)) {
           services.add(service.id());
           homesChanged = true;
         }
@@ -174,13 +174,13 @@ final class VolumeKeeper implements Reconciler {
       waiting.remove(id);
       return;
     }
-    NodeId home = VolumeHomes.onlyHome(tx, task);
-    if (Objects.equals(home, task.nodeId()) || !VolumeHomes.isKept(tx.specOf(task))) {
+    NodeId home = VolumeHomes.requiredHome(tx, task);
+    if (Objects.equals(home, task.nodeId()) || !VolumeHomes.hasLocalData(tx.specOf(task))) {
       return;
     }
     if (task.nodeId() == null) {
       tx.put(task.withNodeId(Objects.requireNonNull(home)));
-    } else if (home != null || tx.node(task.nodeId()) == null || waitsInVain(tx, task)) {
+    } else if (home != null || tx.node(task.nodeId()) == null || isRejectedByBoundNode(tx, task)) {
       restarts.restart(tx, service, task, UNBOUND, "");
     }
   }
@@ -190,7 +190,7 @@ final class VolumeKeeper implements Reconciler {
    * unsuitable. Returns false if the task was pinned in order to replace a still running task,
    * during an update or a rebalancing.
    */
-  private static boolean waitsInVain(State state, Task task) {
+  private static boolean isRejectedByBoundNode(State state, Task task) {
     Takeover takeover = task.takeover();
     boolean inPlace =
         takeover != null

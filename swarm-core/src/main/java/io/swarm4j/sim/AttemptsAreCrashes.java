@@ -59,7 +59,7 @@ final class AttemptsAreCrashes implements Invariant {
         counts.keySet().removeIf(slot -> slot.service().equals(service.id()));
       }
     }
-    touched.forEach(slot -> poll(commit.after(), slot, breach));
+    touched.forEach(slot -> checkSlot(commit.after(), slot, breach));
   }
 
   private Count count(Slot slot, long version) {
@@ -77,10 +77,10 @@ final class AttemptsAreCrashes implements Invariant {
     return task.state().isTerminal()
         && task.state() != TaskState.SHUTDOWN
         && task.state() != TaskState.ORPHANED
-        && !TaskEnds.isWithItsNode(task);
+        && !TaskEnds.endedWithNode(task);
   }
 
-  private void poll(State state, Slot slot, Consumer<String> breach) {
+  private void checkSlot(State state, Slot slot, Consumer<String> breach) {
     Service service = state.service(slot.service());
     List<Task> tasks = state.tasksIn(slot.service(), slot.key());
     if (service == null

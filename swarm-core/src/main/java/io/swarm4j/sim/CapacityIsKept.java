@@ -71,7 +71,7 @@ final class CapacityIsKept implements Invariant {
     }
     Set<GenericResource.Named> units = new HashSet<>();
     Set<String> ports = new HashSet<>();
-    Set<TaskId> heirs = heirs(state, id);
+    Set<TaskId> heirs = waitingSuccessors(state, id);
     NodeLoad load = NodeLoad.without(state, id, heirs);
     for (Task task : state.tasksOn(id)) {
       if (!NodeLoad.takesRoom(task) || heirs.contains(task.id())) {
@@ -114,7 +114,7 @@ final class CapacityIsKept implements Invariant {
    * stopped on the same node. Such a task reuses its predecessor's capacity, so it does not count
    * against the node.
    */
-  private static Set<TaskId> heirs(State state, NodeId node) {
+  private static Set<TaskId> waitingSuccessors(State state, NodeId node) {
     return state.tasksOn(node).stream()
         .filter(task -> task.desiredState() == TaskState.READY)
         .filter(task -> task.takeover() != null && !task.takeover().startsFirst())

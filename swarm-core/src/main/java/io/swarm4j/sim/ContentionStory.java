@@ -26,7 +26,7 @@ final class ContentionStory {
   private static final String ZONE = "node.labels.zone";
   private static final int SERVICES = 6;
   private static final int UPDATES = 12;
-  private static final int UPHEAVALS = 5;
+  private static final int DISRUPTIONS = 5;
   private static final Duration LENGTH = Duration.ofSeconds(200);
 
   private final Plan plan;
@@ -47,7 +47,7 @@ final class ContentionStory {
           "give " + name + " " + demand.what(),
           c -> Users.update(c, name, demand.change()));
     }
-    for (int i = 0; i < UPHEAVALS; i++) {
+    for (int i = 0; i < DISRUPTIONS; i++) {
       Duration at = chance.between(Duration.ZERO, LENGTH);
       switch (chance.nextInt(4)) {
         case 0, 1 -> plan.at(at, "rebalance", Users::rebalance);

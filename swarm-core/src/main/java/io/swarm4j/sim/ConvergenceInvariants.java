@@ -51,7 +51,7 @@ final class ConvergenceInvariants {
    * Maps each service to its latest roll-out that has started at least one new task. A roll-out is
    * identified by the time at which it began.
    */
-  private final Map<ServiceId, Instant> proven = new HashMap<>();
+  private final Map<ServiceId, Instant> startedRollouts = new HashMap<>();
 
   /**
    * Creates the checks for one swarm.
@@ -100,7 +100,7 @@ final class ConvergenceInvariants {
       return;
     }
     for (Task task : view.tasksOf(service.id())) {
-      String wrong = task.isDesiredAlive() ? wrongWith(view, service, task) : "";
+      String wrong = task.isDesiredAlive() ? describeMismatch(view, service, task) : "";
       if (!wrong.isEmpty()) {
         breach.accept(
             AWAIT, "service " + service.name() + " has converged, but task " + task.id() + wrong);
@@ -108,7 +108,7 @@ final class ConvergenceInvariants {
     }
   }
 
-  private String wrongWith(View view, Service service, Task task) {
+  private String describeMismatch(View view, Service service, Task task) {
     SimulatedMachine machine = machineOf(task);
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     if (node == null || OutdatedTasks.isOutdated(view, service, task)) {
@@ -146,14 +146,14 @@ final class ConvergenceInvariants {
         && update != null
         && task.status().container() != null
         && !OutdatedTasks.isOutdated(view, service, task)) {
-      proven.put(service.id(), update.startedAt());
+      startedRollouts.put(service.id(), update.startedAt());
     }
   }
 
   private void checkUpdate(View view, Service service) {
     if (Objects.requireNonNull(service.updateStatus())
         .startedAt()
-        .equals(proven.get(service.id()))) {
+        .equals(startedRollouts.get(service.id()))) {
       return;
     }
     List<Task> tasks =

@@ -129,7 +129,7 @@ final class ConvergenceStory extends Story {
   private static void mustHaveEnded(SimulatedCluster cluster, Task task) {
     Task now = cluster.view().task(task.id());
     if (now != null && !now.state().isTerminal()) {
-      cluster.supervision().missed(CLOSED, "task " + task.id() + " is " + now.state());
+      cluster.supervision().failNow(CLOSED, "task " + task.id() + " is " + now.state());
     }
   }
 
@@ -145,7 +145,7 @@ final class ConvergenceStory extends Story {
     if (tasks.size() > 2
         && tasks.subList(1, 3).stream().allMatch(TaskEnds::isOwnFailure)
         && NODES.stream().anyMatch(node -> cluster.runtime(node).isRunning(tasks.get(0).id()))) {
-      cluster.supervision().missed(CRASHES, "service flaky has converged after two crashes");
+      cluster.supervision().failNow(CRASHES, "service flaky has converged after two crashes");
     }
   }
 

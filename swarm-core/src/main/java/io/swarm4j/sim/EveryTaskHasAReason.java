@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 final class EveryTaskHasAReason implements Invariant {
   private static final Duration MAX_TRANSIT_TIME = Duration.ofSeconds(30);
 
-  private final Map<TaskId, Instant> onTheirWay = new LinkedHashMap<>();
+  private final Map<TaskId, Instant> inProgressSince = new LinkedHashMap<>();
 
   @Override
   public String name() {
@@ -32,10 +32,10 @@ final class EveryTaskHasAReason implements Invariant {
   public void check(Commit commit, Consumer<String> breach) {
     for (Change change : commit.changes()) {
       if (change.latest() instanceof Task task) {
-        if (change.after() != null && isOnItsWay(task)) {
-          onTheirWay.putIfAbsent(task.id(), commit.at());
+        if (change.after() != null && isInProgress(task)) {
+          inProgressSince.putIfAbsent(task.id(), commit.at());
         } else {
-          onTheirWay.remove(task.id());
+          inProgressSince.remove(task.id());
         }
         if (change.after() != null) {
           checkTask(task, breach);
@@ -45,14 +45,14 @@ final class EveryTaskHasAReason implements Invariant {
     checkOldest(commit, breach);
   }
 
-  private static boolean isOnItsWay(Task task) {
+  private static boolean isInProgress(Task task) {
     return task.state().isBefore(TaskState.ASSIGNED)
         && task.isDesiredAlive()
         && task.status().reason() instanceof Reason.InProgress;
   }
 
   private void checkOldest(Commit commit, Consumer<String> breach) {
-    Iterator<Map.Entry<TaskId, Instant>> all = onTheirWay.entrySet().iterator();
+    Iterator<Map.Entry<TaskId, Instant>> all = inProgressSince.entrySet().iterator();
     while (all.hasNext()) {
       Map.Entry<TaskId, Instant> oldest = all.next();
       if (!oldest.getValue().plus(MAX_TRANSIT_TIME).isBefore(commit.at())) {

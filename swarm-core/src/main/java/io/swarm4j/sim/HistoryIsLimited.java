@@ -102,7 +102,7 @@ final class HistoryIsLimited implements Invariant {
   private static boolean isAttempt(Service service, Task task) {
     return task.specVersion() == service.forSlot(task.slot()).specVersion()
         && task.state() != TaskState.SHUTDOWN
-        && !TaskEnds.isWithItsNode(task);
+        && !TaskEnds.endedWithNode(task);
   }
 
   /**

@@ -199,7 +199,7 @@ final class HistoryStory extends Story {
       } else {
         cluster
             .users()
-            .execute(() -> cluster.supervision().missed(INVARIANT, what + ": " + failure));
+            .execute(() -> cluster.supervision().failNow(INVARIANT, what + ": " + failure));
       }
     }
 
@@ -208,7 +208,7 @@ final class HistoryStory extends Story {
       connections.values().forEach(RegisterClient::close);
       List<String> violations = workload.violations();
       if (!violations.isEmpty()) {
-        cluster.supervision().missed(INVARIANT, violations.get(0));
+        cluster.supervision().failNow(INVARIANT, violations.get(0));
       }
     }
   }

@@ -51,7 +51,7 @@ final class MachinePower {
     Loop loop = newLoop(machine, "-manager");
     SimulatedParts parts = cluster.options().parts();
     List<Reconciler> components = new ArrayList<>(parts.components());
-    components.add(new RoleChanges(id -> takeOut(machine.name, id)));
+    components.add(new RoleChanges(id -> removeVoter(machine.name, id)));
     SimulatedMembers members = cluster.membersIfAny();
     if (members != null) {
       components.add(new ManagerRoster(node -> members.observe(machine, node)));
@@ -103,7 +103,7 @@ final class MachinePower {
     return new PausableLoop(loop, machine);
   }
 
-  private CompletionStage<Void> takeOut(String asker, NodeId manager) {
+  private CompletionStage<Void> removeVoter(String asker, NodeId manager) {
     String name = cluster.machineOf(manager);
     return name == null ? CompletableFuture.completedFuture(null) : consensus.remove(asker, name);
   }
@@ -145,7 +145,7 @@ final class MachinePower {
 
   private void arriving(SimulatedMachine machine, ToNode message) {
     if (machine.assembly != null) {
-      machine.assembly.overhear(message);
+      machine.assembly.syncClockFrom(message);
     }
     if (message instanceof ToNode.Assignments assignments) {
       cluster.supervision().arriving(machine, assignments);

@@ -89,7 +89,7 @@ final class QuotasAreKept implements Invariant {
       return List.of();
     }
     return state.in(scope).tasks().stream()
-        .filter(task -> task.isDesiredAlive() && TaskWaits.isForQuota(task))
+        .filter(task -> task.isDesiredAlive() && TaskWaits.isWaitingForQuota(task))
         .filter(
             task ->
                 QuotaAmounts.OF_TASKS.stream()

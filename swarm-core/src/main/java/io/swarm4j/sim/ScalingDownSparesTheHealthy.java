@@ -40,7 +40,7 @@ final class ScalingDownSparesTheHealthy implements Invariant {
         ended.putIfAbsent(after.serviceId(), after);
       }
     }
-    ended.forEach((service, task) -> poll(commit.after(), service, task, breach));
+    ended.forEach((service, task) -> checkService(commit.after(), service, task, breach));
   }
 
   /**
@@ -53,12 +53,12 @@ final class ScalingDownSparesTheHealthy implements Invariant {
     return before != null && !before.canarySlots().isEmpty();
   }
 
-  private static void poll(State state, ServiceId id, Task ended, Consumer<String> breach) {
+  private static void checkService(State state, ServiceId id, Task ended, Consumer<String> breach) {
     Service service = state.service(id);
     if (service == null
         || service.isRemoved()
         || !(service.spec().mode() instanceof ServiceMode.Replicated)
-        || hasWork(state, ended)) {
+        || isSlotKept(state, ended)) {
       return;
     }
     for (SlotKey slot : state.slotsOf(id)) {
@@ -78,7 +78,7 @@ final class ScalingDownSparesTheHealthy implements Invariant {
    * Returns whether the slot of a removed task still has a task that is meant to run. In that case,
    * scaling down has not removed the slot.
    */
-  private static boolean hasWork(State state, Task ended) {
+  private static boolean isSlotKept(State state, Task ended) {
     return state.tasksIn(ended.serviceId(), ended.slot()).stream().anyMatch(Task::isDesiredAlive);
   }
 
@@ -98,7 +98,7 @@ final class ScalingDownSparesTheHealthy implements Invariant {
         }
         waiting = task;
       }
-      crashed |= task.state() == TaskState.FAILED && !TaskEnds.isWithItsNode(task);
+      crashed |= task.state() == TaskState.FAILED && !TaskEnds.endedWithNode(task);
     }
     return crashed ? waiting : null;
   }

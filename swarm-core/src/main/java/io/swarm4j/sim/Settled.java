@@ -56,8 +56,8 @@ final class Settled {
     }
     Instant now = cluster.time().now();
     view.services()
-        .forEach(service -> new SettledService(view, service, now, problems::add).poll());
-    ofRuntimes(cluster, view, problems);
+        .forEach(service -> new SettledService(view, service, now, problems::add).check());
+    checkRuntimes(cluster, view, problems);
     return problems;
   }
 
@@ -65,7 +65,7 @@ final class Settled {
    * Adds a problem for each machine whose running tasks differ from the committed state, or that
    * still has tasks which the state no longer lists.
    */
-  private static void ofRuntimes(SimulatedCluster cluster, View view, List<String> problems) {
+  private static void checkRuntimes(SimulatedCluster cluster, View view, List<String> problems) {
     for (String machine : cluster.machines()) {
       Set<TaskId> known = new HashSet<>();
       Set<TaskId> expected = new HashSet<>();

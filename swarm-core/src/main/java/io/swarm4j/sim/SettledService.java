@@ -50,7 +50,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
    */
   private static final Duration TIME_OF_RUN = Duration.ofMinutes(10);
 
-  void poll() {
+  void check() {
     if (service.isRemoved()) {
       report("is still being removed");
       return;
@@ -94,7 +94,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       boolean waits =
           tasks().stream()
               .filter(task -> task.iteration() == run.iteration() && task.isDesiredAlive())
-              .anyMatch(this::waitsForGood);
+              .anyMatch(this::isBlockedIndefinitely);
       boolean scheduled = service.spec().effectiveJob().schedule() != null;
       boolean young = run.startedAt().plus(TIME_OF_RUN).isAfter(now);
       if (!waits && !(scheduled && young)) {
@@ -124,7 +124,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     return status != null
         && status.message().contains("waits: ")
         && (tasks().stream().filter(this::isOld).noneMatch(vacancies()::existAfter)
-            || tasks().stream().filter(Task::isDesiredAlive).anyMatch(this::waitsForGood));
+            || tasks().stream().filter(Task::isDesiredAlive).anyMatch(this::isBlockedIndefinitely));
   }
 
   /**
@@ -137,7 +137,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
         .anyMatch(
             task ->
                 task.status().reason() instanceof Reason.Waiting
-                    ? waitsForGood(task)
+                    ? isBlockedIndefinitely(task)
                     : sparesItsPredecessor(task));
   }
 
@@ -151,7 +151,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
         && state.specOf(task).task().dependsOn().stream()
             .anyMatch(
                 other ->
-                    !isThere(
+                    !satisfiesDependency(
                         state.in(service.scope()).serviceNamed(other.service()),
                         other.condition()));
   }
@@ -174,7 +174,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     for (Task task : alive) {
       if (!isRunning(task)) {
         boolean paused = isPaused() && !Takeovers.predecessors(alive, task).isEmpty();
-        if (!paused && !waitsForGood(task) && !isCrashing(task)) {
+        if (!paused && !isBlockedIndefinitely(task) && !isCrashing(task)) {
           report("has task " + task.id() + ", which is " + task.status());
         }
       } else if (isUpToDate(task)) {
@@ -304,13 +304,13 @@ record SettledService(State state, Service service, Instant now, Consumer<String
    * reasons are the lack of a suitable node, of a service that the task depends on, of a free
    * address, or of quota.
    */
-  private boolean waitsForGood(Task task) {
+  private boolean isBlockedIndefinitely(Task task) {
     Reason reason = task.status().reason();
     if (reason instanceof Reason.NoSuitableNode) {
       return !vacancies().existFor(task);
     }
     if (reason instanceof Reason.Waiting waiting) {
-      return !isThere(
+      return !satisfiesDependency(
           state.in(service.scope()).serviceNamed(waiting.service()), waiting.condition());
     }
     return reason instanceof Reason.Allocation
@@ -318,7 +318,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
         || sparesItsPredecessor(task);
   }
 
-  private boolean isThere(@Nullable Service other, DependencyCondition condition) {
+  private boolean satisfiesDependency(@Nullable Service other, DependencyCondition condition) {
     TaskState wanted =
         condition == DependencyCondition.COMPLETED ? TaskState.COMPLETE : TaskState.RUNNING;
     return other != null

@@ -61,7 +61,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final SimulatedRoles roles;
   private final Supervision supervision;
   private final Trace trace;
-  private final MachineRoom machines;
+  private final MachineRegistry machines;
   private final MachinePower power;
   private final LeaderRequests requests;
   private final List<Runnable> leaderListeners = new ArrayList<>();
@@ -82,7 +82,7 @@ public final class SimulatedCluster implements AutoCloseable {
     this.consensus =
         new SimulatedConsensus(
             time, network, options.managerNames(), options.fullEntrySize(), this::settings);
-    this.machines = new MachineRoom(time, options, this::starting);
+    this.machines = new MachineRegistry(time, options, this::starting);
     this.balancers = new SimulatedBalancers(network, time.newLoop("balancers"), machines::isUp);
     this.supervision = new Supervision(this, options);
     this.faults = new FaultScript(this);

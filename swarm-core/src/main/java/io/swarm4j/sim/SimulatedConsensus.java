@@ -161,7 +161,7 @@ final class SimulatedConsensus {
    * successor is elected immediately.
    */
   void left(Voter voter, View state) {
-    voter.kept = state;
+    voter.storedState = state;
     voter.log = null;
     if (leader != null && leader.voter == voter) {
       elect();
@@ -181,11 +181,11 @@ final class SimulatedConsensus {
     }
     SimulatedLog log = voter.log;
     if (log != null) {
-      voter.kept = log.isOpen() ? log.replica().state() : voter.kept;
+      voter.storedState = log.isOpen() ? log.replica().state() : voter.storedState;
       voter.log = null;
     }
     if (losesState) {
-      voter.kept = View.EMPTY;
+      voter.storedState = View.EMPTY;
       voter.term = 0;
       voter.applied = 0;
     }
@@ -201,7 +201,7 @@ final class SimulatedConsensus {
     items.restore(state, term);
     for (Voter voter : voters.all()) {
       voter.log = null;
-      voter.kept = state;
+      voter.storedState = state;
       voter.term = term;
       voter.applied = items.end();
     }
@@ -213,7 +213,7 @@ final class SimulatedConsensus {
     if (old != null) {
       leader = null;
       resolveInFlight();
-      notice(old);
+      notifyDeposed(old);
       review();
     }
   }
@@ -270,7 +270,7 @@ final class SimulatedConsensus {
     long now = time.elapsed().toNanos();
     Voter proposer = proposal.proposer.voter;
     if (proposer.isStalledFor(diskTimeout())) {
-      loop.schedule(diskTimeout(), () -> giveWayIfOvertaken(proposal));
+      loop.schedule(diskTimeout(), () -> stepDownIfDiskStalled(proposal));
     }
     long own = proposer.diskHangs ? Long.MAX_VALUE : now + proposer.diskDelay.toNanos();
     List<long[]> acks = new ArrayList<>();
@@ -312,7 +312,7 @@ final class SimulatedConsensus {
    * timeout. The leader stays in office unless a reachable majority of the voters have responsive
    * disks.
    */
-  private void giveWayIfOvertaken(Proposal proposal) {
+  private void stepDownIfDiskStalled(Proposal proposal) {
     SimulatedLog log = proposal.proposer;
     if (inFlight.contains(proposal) && voters.isOvertaken(log.voter, diskTimeout())) {
       depose();
@@ -335,12 +335,12 @@ final class SimulatedConsensus {
             head.proposer.answer(head);
           });
     }
-    voters.all().forEach(this::pump);
+    voters.all().forEach(this::replicateTo);
   }
 
   private void append(LogEntry entry) {
     items.add(term, entry);
-    voters.all().forEach(this::pump);
+    voters.all().forEach(this::replicateTo);
   }
 
   private void appendLater(LogEntry entry) {
@@ -351,27 +351,27 @@ final class SimulatedConsensus {
    * Schedules the delivery of the committed log entries that the voter's manager has not applied
    * yet.
    */
-  private void pump(Voter voter) {
+  private void replicateTo(Voter voter) {
     SimulatedLog log = voter.log;
     if (log == null || !log.isOpen() || voter.applied >= items.end() || leader == null) {
       return;
     }
     if (log == leader) {
       log.loop.execute(() -> deliver(log, items.end()));
-    } else if (!voter.pumping
+    } else if (!voter.replicating
         && voter.canWrite()
         && network.connects(leader.voter.name, voter.name)) {
-      voter.pumping = true;
+      voter.replicating = true;
       long upTo = items.end();
       Duration delay = network.reliableLatency(leader.voter.name, voter.name).plus(voter.diskDelay);
       loop.schedule(
           delay,
           () -> {
-            voter.pumping = false;
+            voter.replicating = false;
             if (voter.log == log) {
               log.loop.execute(() -> deliver(log, upTo));
             }
-            log.loop.execute(() -> pump(voter));
+            log.loop.execute(() -> replicateTo(voter));
           });
     }
   }
@@ -393,12 +393,12 @@ final class SimulatedConsensus {
     }
     if (isHealthy()) {
       inFlight.stream().filter(p -> p.committedAt == Long.MAX_VALUE).forEach(this::plan);
-      voters.all().forEach(this::pump);
+      voters.all().forEach(this::replicateTo);
     } else if (!electionPlanned) {
       electionPlanned = true;
       election =
           loop.schedule(
-              patience(),
+              failureDetectionDelay(),
               () -> {
                 electionPlanned = false;
                 if (!isHealthy()) {
@@ -414,7 +414,7 @@ final class SimulatedConsensus {
    * seconds by default. If the swarm has a failover time configured, the duration is one to four
    * election timeouts, which covers the worst case of Ratis.
    */
-  private Duration patience() {
+  private Duration failureDetectionDelay() {
     FailoverTiming timing = FailoverTiming.of(settings.get());
     return timing == null
         ? chance.between(MIN_TIMEOUT, MAX_TIMEOUT)
@@ -449,7 +449,7 @@ final class SimulatedConsensus {
       leader = null;
       resolveInFlight();
       if (old != null) {
-        notice(old);
+        notifyDeposed(old);
       }
       return;
     }
@@ -467,9 +467,9 @@ final class SimulatedConsensus {
           }
         });
     if (old != null && old != next) {
-      notice(old);
+      notifyDeposed(old);
     }
-    voters.all().forEach(this::pump);
+    voters.all().forEach(this::replicateTo);
   }
 
   /**
@@ -496,11 +496,11 @@ final class SimulatedConsensus {
    * leader can reach the old leader, the delay is the network latency between them. Otherwise the
    * delay is the time that a manager needs to detect a failure.
    */
-  private void notice(SimulatedLog old) {
+  private void notifyDeposed(SimulatedLog old) {
     Duration patience =
         leader != null && network.connects(leader.voter.name, old.voter.name)
             ? network.reliableLatency(leader.voter.name, old.voter.name)
-            : patience();
+            : failureDetectionDelay();
     loop.schedule(
         patience,
         () ->

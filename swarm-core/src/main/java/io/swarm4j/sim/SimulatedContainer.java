@@ -174,7 +174,7 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
   }
 
   private CompletableFuture<Void> finishPrepare() {
-    if (neverStarts == null && runtime.happens(behaviour.prepareFailure())) {
+    if (neverStarts == null && runtime.drawFailure(behaviour.prepareFailure())) {
       String image = context.service().task().container().image();
       neverStarts("simulated failure of the preparation", new Reason.Image(image, "simulated"));
     }
@@ -193,7 +193,7 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
   }
 
   private CompletableFuture<ContainerStatus> finishStart() {
-    if (neverStarts == null && runtime.happens(behaviour.startFailure())) {
+    if (neverStarts == null && runtime.drawFailure(behaviour.startFailure())) {
       neverStarts("simulated failure of the start", new Reason.StartFailed("simulated"));
     }
     if (neverStarts != null) {
@@ -220,7 +220,7 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
     if (runtime.isPoweredOff()) {
       return new CompletableFuture<>();
     }
-    Duration stretched = runtime.stretched(delay);
+    Duration stretched = runtime.withExtraDelay(delay);
     if (stretched == null || stretched.isZero()) {
       return step.get();
     }
@@ -317,7 +317,7 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
     if (behaviour.ignoresStop()) {
       return;
     }
-    Duration delay = runtime.stretched(behaviour.stopDelay());
+    Duration delay = runtime.withExtraDelay(behaviour.stopDelay());
     if (delay == null || delay.isZero()) {
       end(0, "");
     } else {

@@ -67,8 +67,8 @@ final class SimulatedLog implements Log {
   @Override
   public void open(Replica newReplica) {
     replica = newReplica;
-    if (voter.kept.revision() > 0) {
-      newReplica.restore(voter.kept);
+    if (voter.storedState.revision() > 0) {
+      newReplica.restore(voter.storedState);
     }
     newReplica.termBegan(voter.term);
     consensus.opened(this);

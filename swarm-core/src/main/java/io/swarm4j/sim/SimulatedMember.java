@@ -194,7 +194,7 @@ final class SimulatedMember implements Formation.Member {
     FormingSwarm swarm = Objects.requireNonNull(disk.swarm());
     if (all.hasEngine(swarm)) {
       return machine.manager != null
-          && MemberReplacement.areTaken(machine.manager.store().view(), list());
+          && MemberReplacement.hasAllVoters(machine.manager.store().view(), list());
     }
     return activity() != Activity.LEADERLESS && swarm.size() >= list().size();
   }

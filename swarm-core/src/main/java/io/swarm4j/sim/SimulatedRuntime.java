@@ -226,7 +226,7 @@ public final class SimulatedRuntime implements Runtime {
    * Returns {@code usual} plus the extra delay set by {@link #slowDown}. Null means no delay, both
    * in the argument and in the result.
    */
-  @Nullable Duration stretched(@Nullable Duration usual) {
+  @Nullable Duration withExtraDelay(@Nullable Duration usual) {
     if (extraDelay.isZero()) {
       return usual;
     }
@@ -255,7 +255,7 @@ public final class SimulatedRuntime implements Runtime {
    * Decides at random whether a preparation or start fails. Uses the higher of the given
    * probability and the one set by {@link #failStarts}.
    */
-  boolean happens(double probability) {
+  boolean drawFailure(double probability) {
     double either = Math.max(probability, failures);
     return either > 0 && chance.withProbability(either);
   }

@@ -112,13 +112,13 @@ public final class Simulation {
     InvariantViolation violation = null;
     try {
       cluster.open();
-      happen(cluster, steps);
+      runSteps(cluster, steps);
       cluster.heal();
       activateNodes(cluster);
       settle(cluster);
       List<Plan.Step> epilogue = scenario.plan(seed).epilogue().steps();
       if (!epilogue.isEmpty()) {
-        happen(cluster, epilogue);
+        runSteps(cluster, epilogue);
       }
     } catch (InvariantViolation found) {
       violation = found;
@@ -137,7 +137,7 @@ public final class Simulation {
     return outcome;
   }
 
-  private static void happen(SimulatedCluster cluster, List<Plan.Step> steps) {
+  private static void runSteps(SimulatedCluster cluster, List<Plan.Step> steps) {
     Duration end = Duration.ZERO;
     for (Plan.Step step : steps) {
       cluster.users().schedule(step.at(), () -> step.action().accept(cluster));
@@ -161,9 +161,9 @@ public final class Simulation {
     converge(cluster, Settled::problems);
     cluster.pass(QUIET);
     cluster.check();
-    if (Aftercare.isNeeded(cluster)) {
-      Aftercare.give(cluster);
-      converge(cluster, Aftercare::problems);
+    if (UserIntervention.isNeeded(cluster)) {
+      UserIntervention.intervene(cluster);
+      converge(cluster, UserIntervention::problems);
       cluster.pass(QUIET);
       cluster.check();
     }
@@ -175,7 +175,7 @@ public final class Simulation {
       wrong = inconsistencies(cluster);
     }
     if (!wrong.isEmpty()) {
-      cluster.supervision().missed("components remember what the state says", wrong.toString());
+      cluster.supervision().failNow("components remember what the state says", wrong.toString());
     }
   }
 
@@ -195,7 +195,7 @@ public final class Simulation {
     if (!problems.isEmpty()) {
       cluster
           .supervision()
-          .missed(
+          .failNow(
               "desired and actual converge within a bound once faults cease",
               "after " + TIME_TO_SETTLE + ": " + problems.stream().limit(5).toList());
     }

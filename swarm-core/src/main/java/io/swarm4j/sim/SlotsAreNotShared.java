@@ -45,8 +45,8 @@ final class SlotsAreNotShared implements Invariant {
   /** The tolerance for rounding and for differences between the clocks of managers. */
   private static final Duration TOLERANCE = Duration.ofSeconds(1);
 
-  private final Map<TaskId, Instant> toldToEnd = new HashMap<>();
-  private final Set<TaskId> outOfReach = new HashSet<>();
+  private final Map<TaskId, Instant> stopRequestedAt = new HashMap<>();
+  private final Set<TaskId> unreachableTasks = new HashSet<>();
 
   @Override
   public String name() {
@@ -64,8 +64,8 @@ final class SlotsAreNotShared implements Invariant {
       if (change.latest() instanceof Task task) {
         taskChanged(commit, (Task) change.before(), (Task) change.after(), breach);
         if (change.after() == null) {
-          toldToEnd.remove(task.id());
-          outOfReach.remove(task.id());
+          stopRequestedAt.remove(task.id());
+          unreachableTasks.remove(task.id());
         }
       }
     }
@@ -75,7 +75,7 @@ final class SlotsAreNotShared implements Invariant {
     if (deleted || node.status().state() == NodeState.DOWN) {
       before.tasksOn(node.id()).stream()
           .filter(task -> !task.state().isTerminal())
-          .forEach(task -> outOfReach.add(task.id()));
+          .forEach(task -> unreachableTasks.add(task.id()));
     }
   }
 
@@ -86,7 +86,7 @@ final class SlotsAreNotShared implements Invariant {
     }
     if (!after.isDesiredAlive()) {
       if (before == null || before.isDesiredAlive()) {
-        toldToEnd.put(after.id(), commit.at());
+        stopRequestedAt.put(after.id(), commit.at());
       }
       return;
     }
@@ -98,7 +98,7 @@ final class SlotsAreNotShared implements Invariant {
       checkSlot(commit.after(), after.serviceId(), after.slot(), breach);
     }
     if (!wasLetGo && after.desiredState().isAfter(TaskState.READY)) {
-      checkLetGo(commit, after, breach);
+      checkStartAllowed(commit, after, breach);
     }
   }
 
@@ -139,7 +139,7 @@ final class SlotsAreNotShared implements Invariant {
 
   private static long living(State state, Task inSlot) {
     List<Task> slot = state.tasksIn(inSlot.serviceId(), inSlot.slot());
-    return slot.stream().filter(task -> lives(slot, task)).count();
+    return slot.stream().filter(task -> occupiesSlot(slot, task)).count();
   }
 
   /**
@@ -152,7 +152,7 @@ final class SlotsAreNotShared implements Invariant {
    *   <li>a terminated task of a job, because the job's next run may use the slot.
    * </ul>
    */
-  private static boolean lives(List<Task> slot, Task task) {
+  private static boolean occupiesSlot(List<Task> slot, Task task) {
     return task.isDesiredAlive()
         && Takeovers.predecessors(slot, task).isEmpty()
         && !(task.status().reason() instanceof Reason.NodeLost)
@@ -163,7 +163,7 @@ final class SlotsAreNotShared implements Invariant {
     return task.iteration() > 0;
   }
 
-  private void checkLetGo(Commit commit, Task free, Consumer<String> breach) {
+  private void checkStartAllowed(Commit commit, Task free, Consumer<String> breach) {
     View state = commit.after();
     List<Task> slot = state.tasksIn(free.serviceId(), free.slot());
     Takeover takeover = free.takeover();
@@ -174,7 +174,7 @@ final class SlotsAreNotShared implements Invariant {
       return;
     }
     for (Task other : Takeovers.predecessors(slot, free)) {
-      if (stopsFirst && !other.state().isTerminal() && !outOfReach.contains(other.id())) {
+      if (stopsFirst && !other.state().isTerminal() && !unreachableTasks.contains(other.id())) {
         breach.accept(
             "task "
                 + state.nameOf(free)
@@ -187,9 +187,9 @@ final class SlotsAreNotShared implements Invariant {
       boolean over =
           other.id().equals(free.id())
               || other.state().isTerminal()
-              || outOfReach.contains(other.id())
+              || unreachableTasks.contains(other.id())
               || isLost(state, other.nodeId());
-      Instant told = toldToEnd.getOrDefault(other.id(), Instant.MIN);
+      Instant told = stopRequestedAt.getOrDefault(other.id(), Instant.MIN);
       Duration grace = state.specOf(other).task().container().effectiveStopGrace();
       if (!over && commit.at().isBefore(told.plus(grace).plus(TIME_TO_END).minus(TOLERANCE))) {
         breach.accept(
@@ -230,7 +230,7 @@ final class SlotsAreNotShared implements Invariant {
     long alive = 0;
     Set<Long> versions = new HashSet<>();
     for (Task task : tasks) {
-      if (lives(tasks, task)) {
+      if (occupiesSlot(tasks, task)) {
         alive++;
         versions.add(task.specVersion());
       }

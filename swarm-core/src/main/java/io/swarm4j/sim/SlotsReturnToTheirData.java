@@ -66,7 +66,7 @@ final class SlotsReturnToTheirData implements Invariant {
       }
     }
     for (Change change : commit.changes()) {
-      if (change.after() instanceof Task task && VolumeHomes.isKept(state.specOf(task))) {
+      if (change.after() instanceof Task task && VolumeHomes.hasLocalData(state.specOf(task))) {
         if (isPlaced(task) && !isPlaced((Task) change.before())) {
           placed(commit, task, breach);
         } else if (runsAlone(state, task)) {

@@ -35,14 +35,14 @@ final class Supervision {
   private final boolean enabled;
   private final List<Invariant> invariants = new ArrayList<>();
   // Holds the most recent commits in a ring buffer that is indexed by revision.
-  private final @Nullable Commit[] remembered = new Commit[REMEMBERED];
+  private final @Nullable Commit[] recentCommits = new Commit[REMEMBERED];
   private final Set<TaskId> started = new HashSet<>();
 
   private final FencingInvariants fencing = new FencingInvariants(this::breach);
 
   private final List<Consumer<Commit>> checkers = new ArrayList<>();
   private final WireRules wire;
-  private ConvergenceInvariants claims;
+  private ConvergenceInvariants convergence;
   private @Nullable InvariantViolation violation;
   private long newest;
 
@@ -50,7 +50,7 @@ final class Supervision {
     this.cluster = cluster;
     this.enabled = options.supervised();
     this.wire = new WireRules(cluster, this::breach);
-    this.claims = new ConvergenceInvariants(cluster, this::breach);
+    this.convergence = new ConvergenceInvariants(cluster, this::breach);
     invariants.addAll(Invariants.ofCore());
     invariants.addAll(options.parts().invariants());
   }
@@ -64,7 +64,7 @@ final class Supervision {
   void restored(View state) {
     newest = state.revision();
     started.clear();
-    claims = new ConvergenceInvariants(cluster, this::breach);
+    convergence = new ConvergenceInvariants(cluster, this::breach);
     invariants.clear();
     invariants.addAll(Invariants.ofCore());
     invariants.addAll(cluster.options().parts().invariants());
@@ -105,7 +105,7 @@ final class Supervision {
             machine + " committed revision " + commit.revision() + " after " + newest);
       }
       newest = commit.revision();
-      remembered[(int) (newest % REMEMBERED)] = commit;
+      recentCommits[(int) (newest % REMEMBERED)] = commit;
       commit.changes().forEach(change -> cluster.note(line(commit, change)));
       if (enabled) {
         // Copies the commit with the simulation's true time as its timestamp. The invariant checks
@@ -121,7 +121,7 @@ final class Supervision {
         for (Invariant invariant : invariants) {
           invariant.check(timed, text -> breach(invariant.name(), text));
         }
-        claims.check(commit);
+        convergence.check(commit);
         checkers.forEach(checker -> checker.accept(timed));
         SimulatedMembers members = cluster.membersIfAny();
         if (members != null) {
@@ -138,7 +138,7 @@ final class Supervision {
    * with the first commit that was recorded for its revision.
    */
   private void compare(String machine, Commit commit) {
-    Commit first = remembered[(int) (commit.revision() % REMEMBERED)];
+    Commit first = recentCommits[(int) (commit.revision() % REMEMBERED)];
     if (first != null
         && first.revision() == commit.revision()
         && !same(first.changes(), commit.changes())) {
@@ -208,7 +208,7 @@ final class Supervision {
    */
   void registered() {
     if (enabled && cluster.leader() != null) {
-      claims.checkAll(cluster.view());
+      convergence.checkAll(cluster.view());
     }
   }
 
@@ -300,7 +300,7 @@ final class Supervision {
    * Records an invariant violation and throws it immediately, instead of at the end of the current
    * step of virtual time.
    */
-  void missed(String invariant, String text) {
+  void failNow(String invariant, String text) {
     breach(invariant, text);
     afterStep();
   }

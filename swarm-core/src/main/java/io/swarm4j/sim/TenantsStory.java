@@ -228,7 +228,9 @@ final class TenantsStory extends Story {
     for (String scope : SCOPES) {
       List<Task> waiting = QuotasAreKept.waitingNeedlessly(cluster.view(), scope);
       if (!waiting.isEmpty()) {
-        cluster.supervision().missed("no task waits for a quota that has room", waiting.toString());
+        cluster
+            .supervision()
+            .failNow("no task waits for a quota that has room", waiting.toString());
       }
     }
   }

@@ -172,7 +172,7 @@ final class TransactionsStory extends Story {
       if (revision != null) {
         confirmed.put(id, revision);
       } else if (!(cause instanceof UnavailableException)) {
-        cluster.users().execute(() -> cluster.supervision().missed(INVARIANT, id + ": " + cause));
+        cluster.users().execute(() -> cluster.supervision().failNow(INVARIANT, id + ": " + cause));
       }
     }
 
@@ -187,7 +187,7 @@ final class TransactionsStory extends Story {
       List<String> wrong =
           factory == null ? List.of() : factory.problems(cluster.view(), known, atRest);
       if (!wrong.isEmpty()) {
-        cluster.supervision().missed(INVARIANT, wrong.toString());
+        cluster.supervision().failNow(INVARIANT, wrong.toString());
       }
     }
   }

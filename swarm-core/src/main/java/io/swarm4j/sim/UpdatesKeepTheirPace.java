@@ -148,7 +148,7 @@ final class UpdatesKeepTheirPace implements Invariant {
     return task != null
         && task.isDesiredAlive()
         && task.state().isBefore(TaskState.RUNNING)
-        && !TaskWaits.isRefused(task);
+        && !TaskWaits.isUnschedulable(task);
   }
 
   private void checkPace(Commit commit, Service service, Consumer<String> breach) {

@@ -63,7 +63,7 @@ record Vacancies(State state, Service service) {
     return isOrdinary(spec.task())
         && state.nodes().stream()
             .filter(node -> takes(node) && spec.task().placement().allows(node))
-            .filter(node -> isOpenTo(slot, spec, node.id()) && !changesHands(node.id()))
+            .filter(node -> isOpenTo(slot, spec, node.id()) && !hasPendingHandover(node.id()))
             .filter(node -> hasNeighborsFor(spec, node.id(), gone))
             .anyMatch(
                 node ->
@@ -97,7 +97,7 @@ record Vacancies(State state, Service service) {
    * first. Those resources may appear to be free, although they are already reserved for the
    * waiting task.
    */
-  private boolean changesHands(NodeId node) {
+  private boolean hasPendingHandover(NodeId node) {
     return state.tasksOn(node).stream()
         .anyMatch(task -> task.isDesiredAlive() && task.waitsForRoom());
   }
@@ -112,14 +112,14 @@ record Vacancies(State state, Service service) {
     List<String> names = there.stream().map(Service::name).toList();
     return names.containsAll(required(spec, Affinity.Kind.NEAR))
         && required(spec, Affinity.Kind.APART).stream().noneMatch(names::contains)
-        && there.stream().noneMatch(this::shuns);
+        && there.stream().noneMatch(this::hasAntiAffinity);
   }
 
   /**
    * Returns whether another service has a required anti-affinity to this service, in its current
    * spec or in the spec of any task that has not terminated.
    */
-  private boolean shuns(Service other) {
+  private boolean hasAntiAffinity(Service other) {
     return Stream.concat(
             Stream.of(other.spec()),
             state.tasksOf(other.id()).stream()

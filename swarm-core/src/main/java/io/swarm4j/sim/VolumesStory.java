@@ -61,7 +61,7 @@ final class VolumesStory extends Story {
             && new Vacancies(view, service).existFor(task)) {
           cluster
               .supervision()
-              .missed(
+              .failNow(
                   "a task waits for its volume only while it requires it",
                   view.nameOf(task) + ": " + task.status().err());
         }

@@ -21,7 +21,7 @@ final class Voter {
   long term;
 
   /** The state on this voter's disk, from which its manager restarts. */
-  View kept = View.EMPTY;
+  View storedState = View.EMPTY;
 
   Duration diskDelay = Duration.ZERO;
   boolean diskFull;
@@ -29,20 +29,20 @@ final class Voter {
   /** Whether the disk completes no writes. The process still sends and answers heartbeats. */
   boolean diskHangs;
 
-  boolean pumping;
+  boolean replicating;
 
   Voter(String name) {
     this.name = name;
   }
 
   /** Returns whether this voter's manager is running and its disk is not full. */
-  boolean isFit() {
+  boolean isOperational() {
     return log != null && !diskFull;
   }
 
   /** Returns whether this voter can write an entry or a vote to its disk. */
   boolean canWrite() {
-    return isFit() && !diskHangs;
+    return isOperational() && !diskHangs;
   }
 
   /** Returns whether a write to this voter's disk takes longer than the timeout. */

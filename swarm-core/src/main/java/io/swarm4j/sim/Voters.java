@@ -52,9 +52,9 @@ final class Voters {
    * Counts the operational voters that the given voter can reach, including itself if it is
    * operational.
    */
-  private long inReach(Voter from) {
+  private long countReachable(Voter from) {
     return byName.values().stream()
-        .filter(v -> v.isFit() && network.connects(from.name, v.name))
+        .filter(v -> v.isOperational() && network.connects(from.name, v.name))
         .count();
   }
 
@@ -63,9 +63,9 @@ final class Voters {
    * majority.
    */
   boolean canLead(Voter candidate) {
-    return candidate.isFit()
+    return candidate.isOperational()
         && Objects.requireNonNull(candidate.log).isOpen()
-        && inReach(candidate) >= majority();
+        && countReachable(candidate) >= majority();
   }
 
   /**
@@ -74,7 +74,7 @@ final class Voters {
    */
   List<Voter> candidates() {
     return byName.values().stream()
-        .filter(v -> canLead(v) && v.canWrite() && writersInReach(v).count() >= majority())
+        .filter(v -> canLead(v) && v.canWrite() && reachableWriters(v).count() >= majority())
         .toList();
   }
 
@@ -85,11 +85,11 @@ final class Voters {
    */
   boolean isOvertaken(Voter leader, Duration timeout) {
     return leader.isStalledFor(timeout)
-        && writersInReach(leader).filter(v -> !v.isStalledFor(timeout)).count() >= majority();
+        && reachableWriters(leader).filter(v -> !v.isStalledFor(timeout)).count() >= majority();
   }
 
-  private Stream<Voter> writersInReach(Voter from) {
-    return byName.values().stream().filter(v -> v.canWrite() && isInReach(from, v));
+  private Stream<Voter> reachableWriters(Voter from) {
+    return byName.values().stream().filter(v -> v.canWrite() && isReachable(from, v));
   }
 
   /**
@@ -98,13 +98,13 @@ final class Voters {
    */
   String obstacleToRemoval(Voter leader, Voter leaving) {
     int left = byName.size() - 1;
-    long reached = inReach(leader) - (isInReach(leader, leaving) ? 1 : 0);
+    long reached = countReachable(leader) - (isReachable(leader, leaving) ? 1 : 0);
     return reached >= left / 2 + 1
         ? ""
         : "only " + reached + " of the " + left + " others are in reach";
   }
 
-  private boolean isInReach(Voter from, Voter other) {
-    return other.isFit() && network.connects(from.name, other.name);
+  private boolean isReachable(Voter from, Voter other) {
+    return other.isOperational() && network.connects(from.name, other.name);
   }
 }

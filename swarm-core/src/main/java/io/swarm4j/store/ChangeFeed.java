@@ -43,15 +43,15 @@ public final class ChangeFeed implements AutoCloseable {
   private static final long OLD_BYTES = 4L << 20;
 
   /** Estimated heap overhead of retaining one commit, in bytes. */
-  private static final int BYTES_OF_COMMIT = 1024;
+  private static final int COMMIT_OVERHEAD_BYTES = 1024;
 
   private final Object lock = new Object();
   private final List<Watch> watches = new ArrayList<>();
-  private final long mostKept;
+  private final long maxRetainedBytes;
   private Commit[] ring;
   private long first = 1; // The oldest retained revision.
   private long last; // The revision of the newest commit in this feed.
-  private long kept; // Estimated heap size of the retained commits, in bytes.
+  private long retainedBytes; // Estimated heap size of the retained commits, in bytes.
   private boolean closed;
 
   /**
@@ -75,8 +75,8 @@ public final class ChangeFeed implements AutoCloseable {
     return new ChangeFeed(null, null, OLD_BYTES);
   }
 
-  private ChangeFeed(@Nullable ChangeFeed source, @Nullable ScopeId scope, long mostKept) {
-    this.mostKept = mostKept;
+  private ChangeFeed(@Nullable ChangeFeed source, @Nullable ScopeId scope, long maxRetainedBytes) {
+    this.maxRetainedBytes = maxRetainedBytes;
     this.source = source;
     this.scope = scope;
     this.ring = new Commit[source == null ? 1024 : 0];
@@ -209,21 +209,21 @@ public final class ChangeFeed implements AutoCloseable {
     }
     ring[(int) (commit.revision() % ring.length)] = commit.withoutHistory();
     last = commit.revision();
-    kept += weight(commit);
+    retainedBytes += weight(commit);
     Instant old = commit.at().minus(KEPT_TIME);
     while (first < last) {
       int slot = (int) (first % ring.length);
-      if (kept <= (ring[slot].at().isBefore(old) ? OLD_BYTES : mostKept)) {
+      if (retainedBytes <= (ring[slot].at().isBefore(old) ? OLD_BYTES : maxRetainedBytes)) {
         break;
       }
-      kept -= weight(ring[slot]);
+      retainedBytes -= weight(ring[slot]);
       ring[slot] = null;
       first++;
     }
   }
 
   private static long weight(Commit commit) {
-    long bytes = BYTES_OF_COMMIT;
+    long bytes = COMMIT_OVERHEAD_BYTES;
     for (Change change : commit.changes()) {
       // For an update, add only the memory of the old object that the new object does not share.
       // The current state retains the new object anyway, so it is added only when a later change
@@ -255,7 +255,7 @@ public final class ChangeFeed implements AutoCloseable {
       java.util.Arrays.fill(ring, null);
       first = revision + 1;
       last = revision;
-      kept = 0;
+      retainedBytes = 0;
       wake = List.copyOf(watches);
     }
     wake.forEach(Watch::wake);

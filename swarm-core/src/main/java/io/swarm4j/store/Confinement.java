@@ -173,7 +173,7 @@ public final class Confinement {
     return scope == null ? Scope.DEFAULT : scope;
   }
 
-  boolean hidesAs(Confinement other) {
+  boolean hasSameScopeAs(Confinement other) {
     return Objects.equals(scope, other.scope);
   }
 
@@ -194,13 +194,13 @@ public final class Confinement {
    * a copy with details removed, or null if the object is hidden from the scope.
    */
   @SuppressWarnings("unchecked") // A reduced copy has the type of the original.
-  <T extends StoreObject> @Nullable T own(@Nullable T object) {
+  <T extends StoreObject> @Nullable T visible(@Nullable T object) {
     if (scope == null || object == null || object.scope().equals(scope)) {
       return object;
     } else if (object instanceof Node node) {
-      return realNodes ? object : (T) outline(node);
+      return realNodes ? object : (T) reducedCopy(node);
     } else if (object instanceof Cluster cluster) {
-      return (T) outline(cluster);
+      return (T) reducedCopy(cluster);
     }
     return object instanceof Scope stored && stored.name().equals(scope) ? object : null;
   }
@@ -210,20 +210,20 @@ public final class Confinement {
    * copy with only the settings that affect the tenant's services.
    */
   Cluster cluster(Cluster cluster) {
-    return isTenant() ? outline(cluster) : cluster;
+    return isTenant() ? reducedCopy(cluster) : cluster;
   }
 
   /**
    * Returns the objects that the scope of this confinement may see, each in the form that is
    * visible to that scope.
    */
-  <T extends StoreObject> List<T> own(List<T> objects) {
+  <T extends StoreObject> List<T> visible(List<T> objects) {
     if (scope == null) {
       return objects;
     }
     List<T> seen = new ArrayList<>(objects.size());
     for (T object : objects) {
-      T own = own(object);
+      T own = visible(object);
       if (own != null) {
         seen.add(own);
       }
@@ -252,8 +252,8 @@ public final class Confinement {
   List<Change> changes(List<Change> changes) {
     List<Change> seen = new ArrayList<>();
     for (Change change : changes) {
-      StoreObject before = own(change.before());
-      StoreObject after = own(change.after());
+      StoreObject before = visible(change.before());
+      StoreObject after = visible(change.after());
       if (before == change.before() && after == change.after()) {
         seen.add(change);
       } else if (!Objects.equals(before, after)) {
@@ -263,7 +263,7 @@ public final class Confinement {
     return seen;
   }
 
-  private static Node outline(Node node) {
+  private static Node reducedCopy(Node node) {
     NodeDescription description = node.description();
     return new Node(
         node.id(),
@@ -284,7 +284,7 @@ public final class Confinement {
   /**
    * Returns a copy of the cluster object with only the settings that affect a tenant's services.
    */
-  private static Cluster outline(Cluster cluster) {
+  private static Cluster reducedCopy(Cluster cluster) {
     ClusterSpec spec = cluster.spec();
     ClusterSpec shown =
         ClusterSpec.DEFAULT

@@ -24,7 +24,7 @@ public final class FollowedState implements AutoCloseable {
   private @Nullable Following source;
 
   /** The revision of the manager's state that the local copy reflects. */
-  private long known;
+  private long managerRevision;
 
   /** Returns the latest state. */
   public View view() {
@@ -109,18 +109,18 @@ public final class FollowedState implements AutoCloseable {
             List.copyOf(changes.values()),
             before,
             after));
-    known = revision;
+    managerRevision = revision;
   }
 
   private void restart(View state) {
     view = state;
-    known = state.revision();
-    feed.restartForAll(known);
+    managerRevision = state.revision();
+    feed.restartForAll(managerRevision);
   }
 
   private void publish(Commit commit) {
     view = commit.after();
-    known = commit.revision();
+    managerRevision = commit.revision();
     feed.publish(commit);
   }
 
@@ -156,7 +156,7 @@ public final class FollowedState implements AutoCloseable {
         if (source != this) {
           return;
         }
-        if (isNews(start)) {
+        if (shouldReplaceView(start)) {
           restart(start);
         }
         own = view == start;
@@ -169,7 +169,7 @@ public final class FollowedState implements AutoCloseable {
       synchronized (FollowedState.this) {
         if (source == this && own && commit.before().revision() == view.revision()) {
           publish(commit);
-        } else if (source == this && isNews(commit.after())) {
+        } else if (source == this && shouldReplaceView(commit.after())) {
           restart(commit.after());
           own = true;
         }
@@ -181,8 +181,8 @@ public final class FollowedState implements AutoCloseable {
      * store can be behind, because a node that has just become a manager first replays the log from
      * the beginning.
      */
-    private boolean isNews(View state) {
-      return state.revision() >= known && state != view;
+    private boolean shouldReplaceView(View state) {
+      return state.revision() >= managerRevision && state != view;
     }
 
     @Override

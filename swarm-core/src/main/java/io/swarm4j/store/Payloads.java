@@ -45,10 +45,10 @@ final class Payloads {
    */
   static long bytes(Change change) {
     long held = Footprint.of(change.before() == null ? change.after() : change.before());
-    return Math.max(brought(change), held < LARGE ? 0 : held / 4);
+    return Math.max(addedBytes(change), held < LARGE ? 0 : held / 4);
   }
 
-  private static long brought(Change change) {
+  private static long addedBytes(Change change) {
     long bytes = bytes(change.latest());
     if (change.after() instanceof Service service) {
       boolean same =

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class Rewind {
-  private final View present;
+  private final View startState;
   private final View seen;
   private final long first;
   private final Iterator<Step> steps;
@@ -34,11 +34,11 @@ public final class Rewind {
    * Creates an instance that starts at the given state, and can then undo the commits that led to
    * it, newest first.
    */
-  public Rewind(View present) {
-    this.present = present.whole();
-    this.seen = present;
-    this.first = StoredHistory.since(present);
-    this.steps = present.tables().chronicle().newestFirst();
+  public Rewind(View startState) {
+    this.startState = startState.whole();
+    this.seen = startState;
+    this.first = StoredHistory.since(startState);
+    this.steps = startState.tables().chronicle().newestFirst();
     advance();
   }
 
@@ -78,7 +78,7 @@ public final class Rewind {
           public void put(Id id, @Nullable StoreObject before) {
             Optional<StoreObject> after = past.put(id, Optional.ofNullable(before));
             changes.add(
-                new Change(before, after == null ? present.object(id) : after.orElse(null)));
+                new Change(before, after == null ? startState.object(id) : after.orElse(null)));
           }
         };
     try {
@@ -101,12 +101,12 @@ public final class Rewind {
    * far. Returns null if the object did not exist then, or is not visible in the caller's scope.
    */
   public @Nullable StoreObject object(Id id) {
-    return seen.rule().own(stored(id));
+    return seen.rule().visible(stored(id));
   }
 
   private @Nullable StoreObject stored(Id id) {
     Optional<StoreObject> then = past.get(id);
-    return then == null ? present.object(id) : then.orElse(null);
+    return then == null ? startState.object(id) : then.orElse(null);
   }
 
   /**
@@ -116,6 +116,6 @@ public final class Rewind {
    * @param revision the revision that the returned state reports
    */
   public View state(long revision) {
-    return seen.alike(StoreTransaction.past(present.tables(), revision, past));
+    return seen.withSameConfinement(StoreTransaction.past(startState.tables(), revision, past));
   }
 }

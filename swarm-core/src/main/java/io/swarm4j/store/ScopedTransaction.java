@@ -69,7 +69,7 @@ final class ScopedTransaction extends StateReader implements Transaction {
   public <T extends StoreObject> T put(T object) {
     requireWritable(object);
     StoreObject before = whole.object(object.id());
-    if (before != null && rule.own(before) == null) {
+    if (before != null && rule.visible(before) == null) {
       throw NotFoundException.of("object", object.id().toString());
     } else if (object instanceof Task task && service(task.serviceId()) == null) {
       throw NotFoundException.of("service", task.serviceId().toString());
@@ -79,7 +79,7 @@ final class ScopedTransaction extends StateReader implements Transaction {
 
   @Override
   public void delete(Id id) {
-    StoreObject object = rule.own(whole.object(id));
+    StoreObject object = rule.visible(whole.object(id));
     if (object != null) {
       requireWritable(object);
       whole.delete(id);

@@ -88,7 +88,7 @@ abstract class StateReader implements State {
 
   private @Nullable StoreObject get(StoredKind kind, Id id) {
     note(Query.OBJECT, id);
-    return rule().own(objectTables().table(kind).get(id));
+    return rule().visible(objectTables().table(kind).get(id));
   }
 
   /**
@@ -115,7 +115,7 @@ abstract class StateReader implements State {
   private List<StoreObject> seen(PersistentMap<Id, StoreObject> table) {
     List<StoreObject> all = new ArrayList<>(table.size());
     table.forEach((id, object) -> all.add(object));
-    return hides() ? rule().own(all) : all;
+    return hides() ? rule().visible(all) : all;
   }
 
   @Override
@@ -242,7 +242,7 @@ abstract class StateReader implements State {
   @Override
   public @Nullable Scope scopeNamed(String name) {
     note(Query.NAMED, StoredKind.SCOPE.name(), name, null);
-    return rule().own(objectTables().scopes().byName().get(name));
+    return rule().visible(objectTables().scopes().byName().get(name));
   }
 
   @Override
@@ -272,7 +272,7 @@ abstract class StateReader implements State {
   @Override
   public @Nullable Task task(TaskId id) {
     note(Query.OBJECT, id);
-    return rule().own(taskIndex().get(id));
+    return rule().visible(taskIndex().get(id));
   }
 
   @Override
@@ -313,7 +313,7 @@ abstract class StateReader implements State {
   @Override
   public List<Task> tasksOn(NodeId node) {
     note(Query.TASKS_ON, node);
-    return hides() ? rule().own(taskIndex().on(node)) : taskIndex().on(node);
+    return hides() ? rule().visible(taskIndex().on(node)) : taskIndex().on(node);
   }
 
   private boolean hides(ServiceId service) {

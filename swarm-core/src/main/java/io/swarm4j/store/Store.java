@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 @Internal
 public final class Store implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
-  private static final String UNKNOWN_FATE =
+  private static final String OUTCOME_UNKNOWN =
       "leadership was lost before the change was confirmed, so it may or may not have been applied;"
           + " read the state again before you retry";
 
@@ -42,10 +42,10 @@ public final class Store implements AutoCloseable {
   private final ChangeFeed feed = new ChangeFeed();
   private final ArrayDeque<Pending> inFlight = new ArrayDeque<>();
   private final List<Consumer<Commit>> listeners = new ArrayList<>();
-  private final List<Leadership> followers = new ArrayList<>();
+  private final List<Leadership> leadershipListeners = new ArrayList<>();
 
   /** The number of callbacks from the log that are queued on the loop and have not run yet. */
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicInteger queuedCallbacks = new AtomicInteger();
 
   private volatile View committed = View.EMPTY;
   private volatile @Nullable UnavailableException failure;
@@ -75,7 +75,7 @@ public final class Store implements AutoCloseable {
 
   /** Registers a listener for leadership changes. Must be called before {@link #open()}. */
   public void onLeadership(Leadership listener) {
-    followers.add(listener);
+    leadershipListeners.add(listener);
   }
 
   /**
@@ -179,7 +179,7 @@ public final class Store implements AutoCloseable {
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                onLoop(() -> refused(pending, failure));
+                onLoop(() -> onProposalFailed(pending, failure));
               }
             });
     return pending.done;
@@ -193,14 +193,15 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  private void refused(Pending pending, Throwable failure) {
+  private void onProposalFailed(Pending pending, Throwable failure) {
     if (inFlight.contains(pending)) {
       LOG.warn("revision {} was not committed: {}", pending.entry.revision(), cause(failure));
       LOG.debug("the commit failed with this exception", failure);
       List<Pending> tail = dropTail();
       tail.forEach(
           dropped ->
-              dropped.done.completeExceptionally(new UnavailableException(UNKNOWN_FATE, failure)));
+              dropped.done.completeExceptionally(
+                  new UnavailableException(OUTCOME_UNKNOWN, failure)));
       if (leading) {
         stepDown();
       }
@@ -226,14 +227,14 @@ public final class Store implements AutoCloseable {
     if (leading) {
       List<Pending> tail = dropTail();
       tail.forEach(
-          dropped -> dropped.done.completeExceptionally(new UnavailableException(UNKNOWN_FATE)));
+          dropped -> dropped.done.completeExceptionally(new UnavailableException(OUTCOME_UNKNOWN)));
       stepDown();
     }
   }
 
   private void stepDown() {
     leading = false;
-    followers.forEach(Leadership::lost);
+    leadershipListeners.forEach(Leadership::lost);
   }
 
   private static UnavailableException notLeading() {
@@ -300,14 +301,14 @@ public final class Store implements AutoCloseable {
    * immediately if the caller is on the loop and no earlier callback is queued.
    */
   private void inOrder(Runnable told) {
-    if (loop.isCurrent() && waiting.get() == 0) {
+    if (loop.isCurrent() && queuedCallbacks.get() == 0) {
       told.run();
       return;
     }
-    waiting.incrementAndGet();
+    queuedCallbacks.incrementAndGet();
     loop.execute(
         () -> {
-          waiting.decrementAndGet();
+          queuedCallbacks.decrementAndGet();
           told.run();
         });
   }
@@ -352,7 +353,7 @@ public final class Store implements AutoCloseable {
       inOrder(
           () -> {
             newestTerm = Math.max(newestTerm, term);
-            followers.forEach(Leadership::termBegan);
+            leadershipListeners.forEach(Leadership::termBegan);
           });
     }
 
@@ -365,7 +366,7 @@ public final class Store implements AutoCloseable {
             ledTerm = newTerm;
             leading = true;
             counts = counts.elected();
-            followers.forEach(Leadership::gained);
+            leadershipListeners.forEach(Leadership::gained);
           });
     }
 

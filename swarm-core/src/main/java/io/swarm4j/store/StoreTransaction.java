@@ -272,10 +272,10 @@ public final class StoreTransaction extends StateReader implements Transaction {
     if (object instanceof Task task) {
       tasks.put(task);
     }
-    note(before, object);
+    recordChange(before, object);
   }
 
-  private void note(@Nullable StoreObject before, @Nullable StoreObject after) {
+  private void recordChange(@Nullable StoreObject before, @Nullable StoreObject after) {
     touchedAgain |= before == null ? deleted : before.meta().version() == revision;
     deleted |= after == null;
     Change change = new Change(before, after);
@@ -294,7 +294,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
     } else if (before instanceof Cluster) {
       throw new IllegalArgumentException("the cluster object cannot be deleted");
     }
-    note(before, null);
+    recordChange(before, null);
   }
 
   /**

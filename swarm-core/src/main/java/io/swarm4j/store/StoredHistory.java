@@ -56,11 +56,11 @@ public final class StoredHistory {
 
   /** Returns a copy of the state with the history that is decoded from the parts of a snapshot. */
   public static View restored(View state, List<byte[]> parts) {
-    return state.alike(new View(state.tables().with(Chronicle.of(parts))));
+    return state.withSameConfinement(new View(state.tables().with(Chronicle.of(parts))));
   }
 
   /** Returns a copy of the state without its history. */
   public static View forgotten(View state) {
-    return state.alike(new View(state.tables().with(Chronicle.EMPTY)));
+    return state.withSameConfinement(new View(state.tables().with(Chronicle.EMPTY)));
   }
 }

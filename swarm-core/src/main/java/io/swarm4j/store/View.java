@@ -99,7 +99,7 @@ public final class View extends StateReader implements State {
    * Returns {@code other} with the same restriction as this view. If this view shows only the
    * objects of one scope, so does the result.
    */
-  View alike(View other) {
+  View withSameConfinement(View other) {
     return rule.isNone() ? other : other.under(rule);
   }
 
@@ -121,7 +121,7 @@ public final class View extends StateReader implements State {
   public View after(LogEntry entry) {
     StoreTransaction tx = new StoreTransaction(this, entry.at(), Integer.MAX_VALUE);
     tx.replay(entry);
-    return alike(tx.result(tx.netChanges(), entry.authors()));
+    return withSameConfinement(tx.result(tx.netChanges(), entry.authors()));
   }
 
   /**
@@ -151,7 +151,7 @@ public final class View extends StateReader implements State {
    * valid. Takes constant time.
    */
   public boolean sharesServicesAndNetworksWith(View other) {
-    return rule.hidesAs(other.rule)
+    return rule.hasSameScopeAs(other.rule)
         && tables.objects().shares(SERVICES_AND_NETWORKS, other.tables.objects());
   }
 
@@ -162,7 +162,8 @@ public final class View extends StateReader implements State {
    * the revisions of the two views.
    */
   public boolean sharesReferencesWith(View other) {
-    return rule.hidesAs(other.rule) && tables.objects().shares(REFERENCES, other.tables.objects());
+    return rule.hasSameScopeAs(other.rule)
+        && tables.objects().shares(REFERENCES, other.tables.objects());
   }
 
   /**
@@ -171,7 +172,8 @@ public final class View extends StateReader implements State {
    * comparisons without keeping the whole state in memory.
    */
   public View referencesOnly() {
-    return alike(new View(Tables.withoutTasks(revision(), tables.objects().only(REFERENCES))));
+    return withSameConfinement(
+        new View(Tables.withoutTasks(revision(), tables.objects().only(REFERENCES))));
   }
 
   @Override

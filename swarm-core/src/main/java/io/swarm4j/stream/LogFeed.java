@@ -42,7 +42,7 @@ final class LogFeed {
 
   final LogEntry.Origin origin;
   final LogMerge<LogFeed>.Input input;
-  private final boolean old;
+  private final boolean mayHaveEarlierLines;
   private final int credit;
   private final AtomicLong heapBytes;
   private NodeStreams.Stream stream = NONE;
@@ -52,26 +52,26 @@ final class LogFeed {
   private long messages;
   private @Nullable Instant lastAt;
   private int sameAsLast;
-  private int cuts;
+  private int disconnects;
   private int skip;
 
   /**
    * Creates a feed for the log of one task, and registers it as an input of {@code merge}. The feed
    * is not open yet.
    *
-   * @param old whether the task may have written lines before the log subscription began. The
-   *     query's {@code tail} limit applies only to such tasks
+   * @param mayHaveEarlierLines whether the task may have written lines before the log subscription
+   *     began. The query's {@code tail} limit applies only to such tasks
    */
   LogFeed(
       LogEntry.Origin origin,
       LogMerge<LogFeed> merge,
-      boolean old,
+      boolean mayHaveEarlierLines,
       int credit,
       AtomicLong heapBytes) {
     this.credit = credit;
     this.heapBytes = heapBytes;
     this.origin = origin;
-    this.old = old;
+    this.mayHaveEarlierLines = mayHaveEarlierLines;
     this.input = merge.add(this);
   }
 
@@ -85,7 +85,7 @@ final class LogFeed {
     stream =
         streams.open(
             origin.node(),
-            new TaskRequest.ReadLogs(origin.task(), query.options(lastAt, old)),
+            new TaskRequest.ReadLogs(origin.task(), query.options(lastAt, mayHaveEarlierLines)),
             credit,
             receiver);
   }
@@ -128,7 +128,7 @@ final class LogFeed {
    */
   boolean lines(List<LogLine> lines, Instant now) {
     messages++;
-    cuts = 0;
+    disconnects = 0;
     lines.forEach(line -> heapBytes.addAndGet(heapOf(line)));
     int from = 0;
     while (skip > 0 && from < lines.size() && lines.get(from).at().equals(lastAt)) {
@@ -148,7 +148,7 @@ final class LogFeed {
 
   /** Records that the node has sent all lines that existed when the stream was opened. */
   void caughtUp() {
-    cuts = 0;
+    disconnects = 0;
     input.catchUp();
   }
 
@@ -169,16 +169,16 @@ final class LogFeed {
    * Returns the number of times that the stream has been disconnected since it last delivered any
    * data.
    */
-  int cuts() {
-    return cuts;
+  int disconnects() {
+    return disconnects;
   }
 
   /**
    * Records that the stream that delivers this task's log from its node has ended. A new stream may
    * be opened later.
    */
-  void cutOff() {
-    cuts++;
+  void streamEnded() {
+    disconnects++;
     setOpen(false);
     taken = 0;
     stream = NONE;

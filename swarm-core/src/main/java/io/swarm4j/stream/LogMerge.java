@@ -64,7 +64,7 @@ final class LogMerge<T> {
       boolean first = batches.isEmpty();
       batches.add(new Batch(lines, now));
       if (first) {
-        fallSilent(false);
+        setSilent(false);
         ready.add(this);
       }
     }
@@ -85,12 +85,12 @@ final class LogMerge<T> {
     /** Marks this log as complete. Lines that are already buffered are still delivered. */
     void end() {
       if (!ended) {
-        fallSilent(false);
+        setSilent(false);
         ended = true;
       }
     }
 
-    private void fallSilent(boolean isSilent) {
+    private void setSilent(boolean isSilent) {
       if ((isSilent && !ended) ? silent.add(this) : silent.remove(this)) {
         behind += caughtUp ? 0 : isSilent ? 1 : -1;
       }
@@ -120,7 +120,7 @@ final class LogMerge<T> {
   /** Adds a log to this merge, and returns the input that accepts its lines. */
   Input add(T owner) {
     Input input = new Input(owner);
-    input.fallSilent(true);
+    input.setSilent(true);
     return input;
   }
 
@@ -139,7 +139,7 @@ final class LogMerge<T> {
     ready.remove();
     LogLine line = first.take();
     if (first.batches.isEmpty()) {
-      first.fallSilent(true);
+      first.setSilent(true);
     } else {
       ready.add(first);
     }

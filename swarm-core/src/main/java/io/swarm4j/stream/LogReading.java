@@ -47,11 +47,11 @@ final class LogReading implements LogSubscription, HeapUse {
 
   /**
    * The initial delay before a disconnected log is reopened. The delay doubles with each attempt,
-   * up to {@link #LAST_RETRY}.
+   * up to {@link #MAX_RETRY_DELAY}.
    */
-  private static final Duration FIRST_RETRY = Duration.ofMillis(500);
+  private static final Duration MIN_RETRY_DELAY = Duration.ofMillis(500);
 
-  private static final Duration LAST_RETRY = Duration.ofSeconds(16);
+  private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(16);
 
   static final String LOSS =
       "some lines are missing because newer lines overwrote them before they were read";
@@ -61,7 +61,7 @@ final class LogReading implements LogSubscription, HeapUse {
    * lines of the other tasks are held back during this time, so that all lines can be sorted by
    * timestamp.
    */
-  static final Duration FIRST_WORD = Duration.ofSeconds(2);
+  static final Duration FIRST_MESSAGE_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * The total flow-control window, in bytes, that is divided among the logs of the tasks that exist
@@ -87,7 +87,7 @@ final class LogReading implements LogSubscription, HeapUse {
   private boolean delivering;
   private long demand;
   private boolean begun;
-  private boolean over;
+  private boolean closed;
 
   LogReading(
       Loop loop,
@@ -113,7 +113,7 @@ final class LogReading implements LogSubscription, HeapUse {
    */
   void begin(View view, AutoCloseable newWatch) {
     watch = newWatch;
-    if (over) {
+    if (closed) {
       close(newWatch);
       return;
     }
@@ -125,7 +125,7 @@ final class LogReading implements LogSubscription, HeapUse {
             LogFeed.MIN_CREDIT,
             Math.min(LogFeed.MAX_CREDIT, SHARED_CREDIT / Math.max(1, tasks.size())));
     for (Task task : tasks) {
-      consider(view, task, old);
+      openIfMatching(view, task, old);
     }
     if (query.follow() && query.until() != null) {
       loop.schedule(
@@ -144,7 +144,7 @@ final class LogReading implements LogSubscription, HeapUse {
    * must be called on the loop.
    */
   void changed(View view, List<Change> changes) {
-    if (over) {
+    if (closed) {
       return;
     }
     for (Change change : changes) {
@@ -152,7 +152,7 @@ final class LogReading implements LogSubscription, HeapUse {
         if (change.after() == null) {
           forget(task.id());
         } else {
-          consider(view, task, false);
+          openIfMatching(view, task, false);
         }
       } else if (change.after() instanceof Node node
           && node.status().state() == NodeState.READY
@@ -184,7 +184,7 @@ final class LogReading implements LogSubscription, HeapUse {
    *
    * @param old whether the task may have written lines before the subscription began
    */
-  private void consider(View view, Task task, boolean old) {
+  private void openIfMatching(View view, Task task, boolean old) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     if (!query.wants(task, node)) {
       return;
@@ -233,7 +233,7 @@ final class LogReading implements LogSubscription, HeapUse {
 
   private void open(LogFeed feed) {
     feed.open(streams, query, part -> loop.execute(() -> handle(feed, part)));
-    watchOver(feed, feed.messages());
+    scheduleSilenceCheck(feed, feed.messages());
   }
 
   /**
@@ -243,15 +243,15 @@ final class LogReading implements LogSubscription, HeapUse {
    *
    * @param seen the number of messages that {@code feed} has received so far
    */
-  private void watchOver(LogFeed feed, long seen) {
+  private void scheduleSilenceCheck(LogFeed feed, long seen) {
     loop.schedule(
-        query.follow() ? FIRST_WORD : TIMEOUT,
+        query.follow() ? FIRST_MESSAGE_TIMEOUT : TIMEOUT,
         () -> {
-          if (over || !feed.isOpen()) {
+          if (closed || !feed.isOpen()) {
             return;
           }
           if (!merge.awaits(feed.input) || feed.messages() != seen) {
-            watchOver(feed, feed.messages());
+            scheduleSilenceCheck(feed, feed.messages());
           } else if (query.follow()) {
             feed.input.catchUp();
           } else {
@@ -266,7 +266,7 @@ final class LogReading implements LogSubscription, HeapUse {
   }
 
   private void handle(LogFeed feed, FromTask part) {
-    if (over || !feed.isOpen()) {
+    if (closed || !feed.isOpen()) {
       return;
     }
     if (part instanceof FromTask.Lines lines) {
@@ -299,7 +299,7 @@ final class LogReading implements LogSubscription, HeapUse {
   }
 
   private void ended(LogFeed feed, Outcome outcome) {
-    feed.cutOff();
+    feed.streamEnded();
     if (!(outcome instanceof Outcome.Failed failed)) {
       feed.finish();
       return;
@@ -310,10 +310,10 @@ final class LogReading implements LogSubscription, HeapUse {
           case NO_SUCH_TASK -> LogGap.Cause.NOTHING_THERE;
           case REFUSED -> LogGap.Cause.REFUSED;
         };
-    if (!query.follow() || cause == LogGap.Cause.REFUSED || !mayStillCome(feed)) {
+    if (!query.follow() || cause == LogGap.Cause.REFUSED || !isTaskUnfinished(feed)) {
       feed.finish();
     } else {
-      boolean told = feed.cuts() > 1;
+      boolean told = feed.disconnects() > 1;
       retryLater(feed);
       if (told || cause == LogGap.Cause.NOTHING_THERE) {
         // Returns without notifying the reader that lines of the task's log are missing. Either the
@@ -330,17 +330,17 @@ final class LogReading implements LogSubscription, HeapUse {
    * broken connection to the node does not necessarily cause a change in the state.
    */
   private void retryLater(LogFeed feed) {
-    Duration wait = FIRST_RETRY.multipliedBy(1L << Math.min(feed.cuts() - 1, 5));
+    Duration wait = MIN_RETRY_DELAY.multipliedBy(1L << Math.min(feed.disconnects() - 1, 5));
     loop.schedule(
-        wait.compareTo(LAST_RETRY) < 0 ? wait : LAST_RETRY,
+        wait.compareTo(MAX_RETRY_DELAY) < 0 ? wait : MAX_RETRY_DELAY,
         () -> {
-          if (!over && !feed.isOpen() && !feed.isFinished()) {
+          if (!closed && !feed.isOpen() && !feed.isFinished()) {
             open(feed);
           }
         });
   }
 
-  private boolean mayStillCome(LogFeed feed) {
+  private boolean isTaskUnfinished(LogFeed feed) {
     Task task = views.get().task(feed.origin.task());
     return task != null && !task.state().isTerminal();
   }
@@ -356,13 +356,13 @@ final class LogReading implements LogSubscription, HeapUse {
   }
 
   private void pump() {
-    if (over || !begun) {
+    if (closed || !begun) {
       return;
     }
     Instant now = loop.now();
     delivering = true;
     try {
-      while (demand > 0 && !over) {
+      while (demand > 0 && !closed) {
         LogMerge.Next<LogFeed> next = merge.poll(now);
         if (next == null) {
           break;
@@ -372,11 +372,11 @@ final class LogReading implements LogSubscription, HeapUse {
     } finally {
       delivering = false;
     }
-    if (over) {
+    if (closed) {
       return;
     }
     if (merge.isEmpty() && isComplete()) {
-      over = true;
+      closed = true;
       close(watch);
       receiver.end(List.copyOf(gaps));
     } else {
@@ -458,8 +458,8 @@ final class LogReading implements LogSubscription, HeapUse {
   public void close() {
     loop.execute(
         () -> {
-          if (!over) {
-            over = true;
+          if (!closed) {
+            closed = true;
             wake.cancel();
             close(watch);
             feeds.values().forEach(LogFeed::finish);

@@ -153,7 +153,7 @@ public final class TaskConsole {
    *     NotFoundException} if the node does not have the task
    */
   public CompletionStage<@Nullable Void> stop(Task task, String name, Duration grace) {
-    return tell(nodeOf(task, name), new TaskRequest.Stop(task.id(), grace));
+    return sendRequest(nodeOf(task, name), new TaskRequest.Stop(task.id(), grace));
   }
 
   /**
@@ -164,10 +164,10 @@ public final class TaskConsole {
    *     NotFoundException} if the node does not have the task
    */
   public CompletionStage<@Nullable Void> signal(Task task, String name, String signal) {
-    return tell(nodeOf(task, name), new TaskRequest.Signal(task.id(), signal));
+    return sendRequest(nodeOf(task, name), new TaskRequest.Signal(task.id(), signal));
   }
 
-  private CompletionStage<@Nullable Void> tell(NodeId node, TaskRequest request) {
+  private CompletionStage<@Nullable Void> sendRequest(NodeId node, TaskRequest request) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     streams.open(
         node,

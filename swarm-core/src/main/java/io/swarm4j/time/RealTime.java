@@ -17,7 +17,7 @@ public final class RealTime implements Time {
    * Otherwise a thread that is started on demand would inherit the group of whichever task
    * triggered its start.
    */
-  private final ThreadGroup home = Thread.currentThread().getThreadGroup();
+  private final ThreadGroup threadGroup = Thread.currentThread().getThreadGroup();
 
   @Override
   public Instant now() {
@@ -31,7 +31,7 @@ public final class RealTime implements Time {
 
   @Override
   public Loop newLoop(String name) {
-    return RealLoop.start(home, name);
+    return RealLoop.start(threadGroup, name);
   }
 
   @Override
@@ -41,7 +41,7 @@ public final class RealTime implements Time {
 
   @Override
   public ThreadFactory newThreads(String name) {
-    return newThreads(name, home);
+    return newThreads(name, threadGroup);
   }
 
   @Override

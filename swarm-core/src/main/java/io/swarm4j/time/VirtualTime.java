@@ -33,7 +33,7 @@ public final class VirtualTime implements Time {
   private final List<Runnable> observers = new ArrayList<>();
   private long now; // nanoseconds since the start
   private long sequence;
-  private int mostSteps = MAX_STEPS_PER_INSTANT;
+  private int maxStepsPerInstant = MAX_STEPS_PER_INSTANT;
   private @Nullable VirtualLoop running;
 
   /**
@@ -95,7 +95,7 @@ public final class VirtualTime implements Time {
    * The default is 50 million, which only a swarm of a million tasks approaches.
    */
   public void limitActivity(int steps) {
-    mostSteps = steps;
+    maxStepsPerInstant = steps;
   }
 
   /**
@@ -129,10 +129,10 @@ public final class VirtualTime implements Time {
   public void settle() {
     int steps = 0;
     for (Entry next = nextNow(); next != null; next = nextNow()) {
-      if (++steps > mostSteps) {
+      if (++steps > maxStepsPerInstant) {
         throw new IllegalStateException(
             "more than "
-                + mostSteps
+                + maxStepsPerInstant
                 + " tasks ran at "
                 + now()
                 + " without virtual time advancing; look for an endless loop, or raise the limit"

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 public final class AddressBook {
   private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private final List<Consumer<String>> movers = new CopyOnWriteArrayList<>();
+  private final List<Consumer<String>> moveListeners = new CopyOnWriteArrayList<>();
 
   /** Sets the address of a member. Connections to the member's previous address are closed. */
   public void put(String member, InetSocketAddress address) {
@@ -25,7 +25,7 @@ public final class AddressBook {
     if (!address.equals(former)) {
       listeners.forEach(Runnable::run);
       if (former != null) {
-        movers.forEach(listener -> listener.accept(member));
+        moveListeners.forEach(listener -> listener.accept(member));
       }
     }
   }
@@ -45,8 +45,8 @@ public final class AddressBook {
    * action that unregisters the listener.
    */
   Runnable onMove(Consumer<String> listener) {
-    movers.add(listener);
-    return () -> movers.remove(listener);
+    moveListeners.add(listener);
+    return () -> moveListeners.remove(listener);
   }
 
   /**

@@ -81,7 +81,7 @@ final class CleanStop {
     for (int i = 0; i < WITHOUT_CHECKSUM.size(); i++) {
       Path other = group.resolve(LogFiles.ENTRIES).resolve(WITHOUT_CHECKSUM.get(i));
       if (!checksum(other).equals(lines.get(2 + i))) {
-        throw Damage.of(other, new IOException("it has changed since the manager stopped"));
+        throw DamageErrors.of(other, new IOException("it has changed since the manager stopped"));
       }
     }
   }
@@ -95,7 +95,7 @@ final class CleanStop {
       }
       return text.lines().toList();
     } catch (IOException damage) {
-      throw Damage.of(file, damage);
+      throw DamageErrors.of(file, damage);
     }
   }
 

@@ -59,7 +59,7 @@ final class DiskState {
    * @throws CorruptDataException if a file is damaged; the message names the file
    */
   static DiskState read(Path directory, KeyRing keys) {
-    HostGuard.raise();
+    HostGuard.install();
     DiskState disk = new DiskState(directory, keys);
     try {
       disk.read();
@@ -102,7 +102,7 @@ final class DiskState {
   private void read() throws IOException {
     Path group = GroupFolders.of(directory, member.group());
     if (Files.notExists(group)) {
-      throw Damage.missing(group.toString());
+      throw DamageErrors.missing(group.toString());
     }
     try (FileChannel lock =
         FileChannel.open(
@@ -152,7 +152,7 @@ final class DiskState {
       return;
     }
     if (entry.getIndex() > last.getIndex() + 1) {
-      throw Damage.missing("entry " + (last.getIndex() + 1) + " of the log in " + directory);
+      throw DamageErrors.missing("entry " + (last.getIndex() + 1) + " of the log in " + directory);
     }
     last = TermIndex.valueOf(entry.getTerm(), entry.getIndex());
     if (entry.hasConfigurationEntry()) {
@@ -164,7 +164,7 @@ final class DiskState {
   }
 
   private void apply(ByteBuffer data) {
-    if (KeyRotation.isOne(data)) {
+    if (KeyRotation.isRotationEntry(data)) {
       seal.use(seal.ring().and(KeyRotation.keyIn(data, seal)));
       return;
     }

@@ -79,7 +79,7 @@ final class GroupMigration {
    * Returns whether a manager has data keys but no log, which means that it was stopped before its
    * first start completed.
    */
-  boolean neverBegan(String manager) {
+  boolean neverStarted(String manager) {
     Path own = directory.resolve(manager);
     return KeyVault.isIn(own) && MemberFile.read(own).isEmpty();
   }
@@ -91,7 +91,7 @@ final class GroupMigration {
    * @throws ConflictException if the directories of fewer than a majority of the managers exist
    */
   View newestState(Map<String, MemberFile> found) {
-    Map<String, MemberFile> members = ofPresentGroup(found);
+    Map<String, MemberFile> members = ofCurrentGroup(found);
     DiskState newest =
         members.keySet().stream()
             .map(this::read)
@@ -99,7 +99,7 @@ final class GroupMigration {
             .orElseThrow();
     List<String> missing =
         newest.members().stream()
-            .filter(member -> !members.containsKey(member) && !neverBegan(member))
+            .filter(member -> !members.containsKey(member) && !neverStarted(member))
             .toList();
     int all = newest.members().size();
     int quorum = all / 2 + 1;
@@ -127,7 +127,7 @@ final class GroupMigration {
    *
    * @throws ConflictException if the current group cannot be determined
    */
-  private Map<String, MemberFile> ofPresentGroup(Map<String, MemberFile> found) {
+  private Map<String, MemberFile> ofCurrentGroup(Map<String, MemberFile> found) {
     Map<String, MemberFile> present = new TreeMap<>(found);
     present.values().removeIf(member -> isReplaced(member.group(), found));
     if (present.values().stream().map(MemberFile::group).distinct().count() != 1) {

@@ -44,7 +44,7 @@ public final class JvmRaftLogs implements ReplicatedLogs {
     GroupMigration migration = new GroupMigration(directory);
     migration.finish();
     Map<String, MemberFile> members = migration.members();
-    if (!members.isEmpty() && !areThose(migration, members, managers)) {
+    if (!members.isEmpty() && !hasSameManagers(migration, members, managers)) {
       migration.begin(managers, migration.newestState(members), time);
       members = migration.members();
     }
@@ -95,12 +95,12 @@ public final class JvmRaftLogs implements ReplicatedLogs {
    * the same Raft group. A manager without a log also counts as present if it was stopped before
    * its first start had completed. Such a manager is started now.
    */
-  private static boolean areThose(
+  private static boolean hasSameManagers(
       GroupMigration migration, Map<String, MemberFile> members, List<String> managers) {
     Set<String> wanted = Set.copyOf(managers);
     return wanted.containsAll(members.keySet())
         && managers.stream()
-            .allMatch(manager -> members.containsKey(manager) || migration.neverBegan(manager))
+            .allMatch(manager -> members.containsKey(manager) || migration.neverStarted(manager))
         && members.values().stream().map(MemberFile::group).distinct().count() == 1
         && members.values().stream()
             .map(MemberFile::founders)

@@ -23,7 +23,7 @@ final class KeyRotation {
   private final Seal seal;
 
   /** Index of the last log entry that may be encrypted with a key older than the newest key. */
-  private long lastOld = -1;
+  private long lastIndexWithOldKey = -1;
 
   KeyRotation(KeyVault vault, Seal seal) {
     this.vault = vault;
@@ -37,7 +37,7 @@ final class KeyRotation {
     return new Proposal(List.of(), entry);
   }
 
-  static boolean isOne(ByteBuffer entry) {
+  static boolean isRotationEntry(ByteBuffer entry) {
     return entry.hasRemaining() && entry.get(entry.position()) == MARK;
   }
 
@@ -52,7 +52,7 @@ final class KeyRotation {
    * number, this method changes no keys and returns false.
    */
   boolean apply(ByteBuffer entry, long index) {
-    lastOld = index;
+    lastIndexWithOldKey = index;
     KeyRing next = keyIn(entry, seal);
     KeyRing present = vault.ring();
     if (next.newest() != present.newest() + 1) {
@@ -71,7 +71,7 @@ final class KeyRotation {
    */
   void applied(ByteBuffer entry, long index) {
     if (Seal.dataKey(entry) < vault.ring().newest()) {
-      lastOld = index;
+      lastIndexWithOldKey = index;
     }
   }
 
@@ -81,7 +81,7 @@ final class KeyRotation {
    * entries have been removed.
    */
   void restored(long index) {
-    lastOld = index;
+    lastIndexWithOldKey = index;
   }
 
   /**
@@ -89,7 +89,7 @@ final class KeyRotation {
    * firstIndex} have been removed from the log.
    */
   void compacted(long firstIndex) {
-    if (firstIndex > lastOld) {
+    if (firstIndex > lastIndexWithOldKey) {
       vault.store(vault.ring().newestOnly());
       seal.use(vault.ring());
     }

@@ -78,7 +78,7 @@ record LogFiles(
     Path entries = group.resolve(ENTRIES);
     for (Path part : List.of(group, entries, entries.resolve(VOTES))) {
       if (Files.notExists(part)) {
-        throw Damage.missing(part.toString());
+        throw DamageErrors.missing(part.toString());
       }
     }
     known(group, IN_GROUP);
@@ -105,7 +105,7 @@ record LogFiles(
     try {
       files.requireNoGap(group);
     } catch (CorruptDataException gap) {
-      throw empty == null ? gap : Damage.of(empty, new IOException("it is empty", gap));
+      throw empty == null ? gap : DamageErrors.of(empty, new IOException("it is empty", gap));
     }
     CleanStop.verify(group, files.end);
     return files;
@@ -128,7 +128,7 @@ record LogFiles(
         throw new IOException("it lacks the term or the vote");
       }
     } catch (IOException | IllegalArgumentException damage) {
-      throw Damage.of(file, damage);
+      throw DamageErrors.of(file, damage);
     }
   }
 
@@ -145,7 +145,7 @@ record LogFiles(
       long[] bounds = bounds(segment);
       long last = bounds[0] + read(segment, entry -> {}) - 1;
       if (bounds.length > 1 && last < bounds[1]) {
-        throw Damage.of(segment.getPath(), new IOException("it ends with entry " + last));
+        throw DamageErrors.of(segment.getPath(), new IOException("it ends with entry " + last));
       }
       if (last > end.index) {
         end = new End(last, group.relativize(segment.getPath()).toString());
@@ -179,7 +179,7 @@ record LogFiles(
           null,
           entries);
     } catch (IOException | IllegalStateException damage) {
-      throw Damage.of(segment.getPath(), damage);
+      throw DamageErrors.of(segment.getPath(), damage);
     }
   }
 
@@ -223,7 +223,7 @@ record LogFiles(
     List<Path> files = FileTrees.list(folder);
     for (Path file : files) {
       if (!names.matcher(FileTrees.name(file)).matches()) {
-        throw Damage.unknown(file);
+        throw DamageErrors.unknown(file);
       }
     }
     return files;
@@ -242,7 +242,7 @@ record LogFiles(
             .max(Comparator.comparing(LogFiles::lastEntryOf))
             .orElse(null);
     if (newest != null && Files.notExists(newest)) {
-      throw Damage.missing(newest.toString());
+      throw DamageErrors.missing(newest.toString());
     }
     return newest;
   }
@@ -263,7 +263,7 @@ record LogFiles(
     try {
       return LogEntryProto.parseFrom(bytes);
     } catch (IOException damage) {
-      throw Damage.of(file, damage);
+      throw DamageErrors.of(file, damage);
     }
   }
 
@@ -289,7 +289,7 @@ record LogFiles(
   }
 
   private static CorruptDataException missingEntries(Path group, long first, long last) {
-    return Damage.missing(
+    return DamageErrors.missing(
         "the snapshot or the log file with entries " + first + " to " + last + " in " + group);
   }
 }

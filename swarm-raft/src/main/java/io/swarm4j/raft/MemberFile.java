@@ -39,7 +39,7 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
    * Matches the files that may remain if a manager's first start is interrupted. A directory with
    * only these files and an empty Raft group directory still counts as new.
    */
-  private static final Pattern OF_A_NEW_ONE = Pattern.compile("data-keys.*|member\\.tmp");
+  private static final Pattern FIRST_START_FILES = Pattern.compile("data-keys.*|member\\.tmp");
 
   /** Creates the member file for a new log, at the first feature level. */
   MemberFile(String id, UUID group, List<String> founders) {
@@ -61,8 +61,8 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
     try {
       if (!Files.exists(file)) {
         for (Path folder : FileTrees.list(directory)) {
-          if (GroupFolders.isOne(folder) && LogFiles.holdsData(folder)) {
-            throw Damage.missing(file.toString());
+          if (GroupFolders.isGroupFolder(folder) && LogFiles.holdsData(folder)) {
+            throw DamageErrors.missing(file.toString());
           }
         }
         return Optional.empty();
@@ -88,7 +88,7 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
     try {
       return TextChecksum.verify(text);
     } catch (IOException damage) {
-      throw Damage.of(file, damage);
+      throw DamageErrors.of(file, damage);
     }
   }
 
@@ -140,8 +140,9 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
     Optional<MemberFile> found = read(directory);
     if (found.isEmpty()) {
       for (Path file : FileTrees.list(directory)) {
-        if (!OF_A_NEW_ONE.matcher(FileTrees.name(file)).matches() && !GroupFolders.isOne(file)) {
-          throw Damage.unknown(file);
+        if (!FIRST_START_FILES.matcher(FileTrees.name(file)).matches()
+            && !GroupFolders.isGroupFolder(file)) {
+          throw DamageErrors.unknown(file);
         }
       }
       return found;
@@ -170,7 +171,7 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
    * Raises the feature level in the directory's member file to {@code level}, unless it is already
    * at least that high.
    */
-  static void reached(Path directory, int level) {
+  static void raiseFeatureLevel(Path directory, int level) {
     read(directory)
         .filter(present -> present.featureLevel < level)
         .map(present -> new MemberFile(present.id, present.group, present.founders, level))

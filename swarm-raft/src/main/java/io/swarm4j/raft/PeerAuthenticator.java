@@ -33,7 +33,7 @@ record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
   @Override
   public NettyServerBuilder customize(
       NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-    return builder.sslContext(context()).intercept(new MemberCalls(tls.standing()));
+    return builder.sslContext(context()).intercept(new MembershipInterceptor(tls.standing()));
   }
 
   private SslContext context() {

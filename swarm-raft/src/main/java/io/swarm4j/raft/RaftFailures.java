@@ -38,7 +38,7 @@ final class RaftFailures {
     if (known != null) {
       return known;
     }
-    SwarmException damage = Damage.in(options.directory(), failed);
+    SwarmException damage = DamageErrors.in(options.directory(), failed);
     if (damage != null) {
       return damage;
     }

@@ -65,7 +65,7 @@ public final class RaftLog implements ReplicatedLog {
   public RaftLog(RaftOptions options) {
     this.options = options;
     this.seal = new Seal(options.keys().ring(), Chance.secure(), this::missingKeys);
-    this.proposals = new Proposals(this::send, seal, this::standDown);
+    this.proposals = new Proposals(this::send, seal, this::stepDown);
     this.changes = options.time().newThreads("swarm-raft-" + options.id() + "-members");
   }
 
@@ -214,7 +214,7 @@ public final class RaftLog implements ReplicatedLog {
    * Steps down if this manager is still the Raft leader. Called after a failed proposal, when the
    * store no longer acts as the leader.
    */
-  private void standDown() {
+  private void stepDown() {
     node()
         .transferLeadership(null)
         .whenComplete(

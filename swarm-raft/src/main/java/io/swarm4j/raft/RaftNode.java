@@ -80,7 +80,7 @@ final class RaftNode implements AutoCloseable {
   private final AtomicLong calls = new AtomicLong();
   private final LateEntries late = new LateEntries();
   private final CommitNotifier commits = new CommitNotifier();
-  private Runnable companions = () -> {};
+  private Runnable cleanup = () -> {};
   private @Nullable RaftServer server;
   private volatile @Nullable Division division;
   private volatile @Nullable QuorumCheck quorum;
@@ -95,7 +95,7 @@ final class RaftNode implements AutoCloseable {
    *     thread if Ratis shuts this member down at a time when the member is not part of the group
    */
   RaftNode(RaftOptions options, Replica replica, Seal seal, Proposals proposals, Runnable reopen) {
-    HostGuard.raise();
+    HostGuard.install();
     this.options = options;
     this.events = new Events(reopen);
     this.group = RaftGroupId.valueOf(options.group());
@@ -121,7 +121,7 @@ final class RaftNode implements AutoCloseable {
     if (options.transport() instanceof RaftTransport.Tcp tcp) {
       BindCheck.check(tcp.bind());
       TransportInitializer.run();
-      companions = MemberResolver.use(options.group().toString(), options.id(), tcp.addresses());
+      cleanup = MemberResolver.use(options.group().toString(), options.id(), tcp.addresses());
     }
     RaftProperties properties = RatisSettings.properties(options);
     LeaderWatch watch = new LeaderWatch();
@@ -143,7 +143,7 @@ final class RaftNode implements AutoCloseable {
               .build();
       server = built;
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
-        introduce(tcp.addresses(), built.getServerRpc());
+        registerPeers(tcp.addresses(), built.getServerRpc());
       }
       built.start();
       Division own = Division.of(built.getDivision(group));
@@ -152,23 +152,23 @@ final class RaftNode implements AutoCloseable {
       division = own;
       known.begin(own::lastCommitted);
       Loop looks = options.time().newLoop("swarm-raft-" + options.id() + "-watch");
-      closeFirst(
+      addCleanup(
           new MemberWatch(() -> MemberFile.isMissing(options.directory()), own, looks, events)
               ::close);
       Loop disk = options.time().newLoop("swarm-raft-" + options.id() + "-disk");
-      closeFirst(
+      addCleanup(
           new DiskWatch(new RatisDisk(own.ratis()), options.timing().diskTimeout(), disk, events)
               ::close);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         Loop loop = options.time().newLoop("swarm-raft-" + options.id() + "-peers");
         OpenConnections open = new OpenConnections(new PeerConnections(built, group, own), loop);
-        closeFirst(open::close);
-        closeFirst(tcp.addresses().onMove(open::moved));
+        addCleanup(open::close);
+        addCleanup(tcp.addresses().onMove(open::moved));
         RatisFollower follower = new RatisFollower(built, own, tcp.addresses()::find);
         watch.begin(follower, options.time().newLoop("swarm-raft-" + options.id() + "-leader"));
-        closeFirst(watch::close);
+        addCleanup(watch::close);
         commits.begin(options.time().newLoop("swarm-raft-" + options.id() + "-commits"));
-        closeFirst(commits::close);
+        addCleanup(commits::close);
       }
     } catch (IOException | RuntimeException failed) {
       close();
@@ -182,10 +182,10 @@ final class RaftNode implements AutoCloseable {
    * for a member. Registering the names here therefore ensures that the transport uses names that
    * are resolved through the local address book.
    */
-  private void introduce(AddressBook book, RaftPeer.Add transport) {
+  private void registerPeers(AddressBook book, RaftPeer.Add transport) {
     Runnable add =
         () -> transport.addRaftPeers(book.all().keySet().stream().map(this::peer).toList());
-    closeFirst(book.onChange(add));
+    addCleanup(book.onChange(add));
     add.run();
   }
 
@@ -218,9 +218,9 @@ final class RaftNode implements AutoCloseable {
    * Registers a cleanup action for {@link #close()}. The actions run in reverse order of
    * registration.
    */
-  private void closeFirst(Runnable end) {
-    Runnable rest = companions;
-    companions =
+  private void addCleanup(Runnable end) {
+    Runnable rest = cleanup;
+    cleanup =
         () -> {
           end.run();
           rest.run();
@@ -243,11 +243,11 @@ final class RaftNode implements AutoCloseable {
     if (!closing && lost.compareAndSet(null, failure)) {
       LOG.error("{}", failure.getMessage(), failure.getCause());
       stateMachine.failed(failure);
-      beside("lost", this::close);
+      runOnNewThread("lost", this::close);
     }
   }
 
-  private void beside(String name, Runnable work) {
+  private void runOnNewThread(String name, Runnable work) {
     options.time().newThreads("swarm-raft-" + options.id() + "-" + name).newThread(work).start();
   }
 
@@ -282,7 +282,7 @@ final class RaftNode implements AutoCloseable {
     @Override
     public void levelRaised(int level) {
       try {
-        MemberFile.reached(options.directory(), level);
+        MemberFile.raiseFeatureLevel(options.directory(), level);
       } catch (SwarmException failed) {
         LOG.warn(
             "feature level {} could not be recorded in the manager's directory; the next start"
@@ -324,7 +324,7 @@ final class RaftNode implements AutoCloseable {
     @Override
     public void closedOutsideGroup() {
       if (!closing && lost.get() == null) {
-        beside("reopen", reopen);
+        runOnNewThread("reopen", reopen);
       }
     }
 
@@ -433,7 +433,7 @@ final class RaftNode implements AutoCloseable {
             .setMessage(message)
             .setType(type)
             .build();
-    return ask(() -> division().requests().submitClientRequestAsync(request))
+    return callRatis(() -> division().requests().submitClientRequestAsync(request))
         .thenApply(
             reply -> {
               if (ReplicaStateMachine.isNotApplied(reply.getMessage())) {
@@ -454,7 +454,7 @@ final class RaftNode implements AutoCloseable {
     SetConfigurationRequest request =
         new SetConfigurationRequest(
             client, RaftPeerId.valueOf(options.id()), group, calls.incrementAndGet(), arguments);
-    return ask(() -> started().setConfigurationAsync(request)).thenApply(reply -> null);
+    return callRatis(() -> started().setConfigurationAsync(request)).thenApply(reply -> null);
   }
 
   /**
@@ -489,7 +489,7 @@ final class RaftNode implements AutoCloseable {
             calls.incrementAndGet(),
             member == null ? null : RaftPeerId.valueOf(member),
             TIMEOUT_MILLIS);
-    return ask(() -> started().transferLeadershipAsync(request)).thenApply(reply -> null);
+    return callRatis(() -> started().transferLeadershipAsync(request)).thenApply(reply -> null);
   }
 
   /** Asks Ratis to delete the log entries that the newest snapshot covers. */
@@ -501,7 +501,7 @@ final class RaftNode implements AutoCloseable {
             group,
             calls.incrementAndGet(),
             TIMEOUT_MILLIS);
-    ask(() -> started().snapshotManagementAsync(request))
+    callRatis(() -> started().snapshotManagementAsync(request))
         .whenComplete(
             (reply, failure) -> {
               if (failure != null) {
@@ -538,7 +538,7 @@ final class RaftNode implements AutoCloseable {
   List<RaftMember> members() {
     Division own = division();
     String leader = own.leader().orElse("");
-    Set<String> inReach = own.inReach(options.timing().longestSilence().toMillis());
+    Set<String> inReach = own.reachableMembers(options.timing().longestSilence().toMillis());
     return own.members().stream()
         .map(id -> new RaftMember(id, id.equals(leader), inReach.contains(id)))
         .toList();
@@ -549,7 +549,7 @@ final class RaftNode implements AutoCloseable {
     CompletableFuture<RaftClientReply> make() throws IOException;
   }
 
-  private static CompletionStage<RaftClientReply> ask(Call call) {
+  private static CompletionStage<RaftClientReply> callRatis(Call call) {
     CompletableFuture<RaftClientReply> reply;
     try {
       reply = call.make();
@@ -575,8 +575,8 @@ final class RaftNode implements AutoCloseable {
     if (open != null) {
       close(open);
     }
-    companions.run();
-    companions = () -> {};
+    cleanup.run();
+    cleanup = () -> {};
   }
 
   private void close(RaftServer open) {

@@ -57,28 +57,28 @@ final class RaftSnapshots implements AutoCloseable {
    * before the log has grown to the regular size threshold. It speeds up a restart when the log has
    * many small entries, because each entry takes time to replay.
    */
-  private static final Duration REST = Duration.ofSeconds(10);
+  private static final Duration EARLY_MIN_INTERVAL = Duration.ofSeconds(10);
 
   /**
    * The divisor that gives the size threshold for an early snapshot. An early snapshot is taken
    * before the new log entries reach the regular threshold, but only if their size in bytes is at
    * least the regular threshold divided by this number.
    */
-  private static final int SOONER = 512;
+  private static final int EARLY_THRESHOLD_DIVISOR = 512;
 
   /**
    * Makes early snapshots rarer when the state is large. The size of the last snapshot is divided
    * by this number. At least that many bytes must be appended to the log before an early snapshot
    * is taken.
    */
-  private static final int SOONER_THAN_SIZE = 16;
+  private static final int EARLY_SIZE_DIVISOR = 16;
 
   /**
    * The minimum pause between a snapshot and the next early snapshot, as a multiple of the time
    * that the last snapshot took. A snapshot is early if the log has not yet reached the regular
    * size threshold.
    */
-  private static final int SHARE = 50;
+  private static final int EARLY_INTERVAL_FACTOR = 50;
 
   /**
    * Determines whether a final snapshot is taken at shutdown. The size of the log entries since the
@@ -86,13 +86,13 @@ final class RaftSnapshots implements AutoCloseable {
    * snapshot while the manager runs, divided by this number. Replaying that many entries at the
    * next start would take longer than writing the snapshot.
    */
-  private static final int AT_THE_END = 8;
+  private static final int SHUTDOWN_THRESHOLD_DIVISOR = 8;
 
   /**
    * Maximum size of the last snapshot, in bytes, for which another snapshot is taken at shutdown.
    * The limit keeps a shutdown from taking seconds.
    */
-  private static final long LARGEST_AT_THE_END = 32 << 20;
+  private static final long MAX_SHUTDOWN_SNAPSHOT_BYTES = 32 << 20;
 
   /**
    * The number of bytes that each new Raft term adds to the log growth that triggers a snapshot.
@@ -113,8 +113,8 @@ final class RaftSnapshots implements AutoCloseable {
   private long bytesSince;
   private long lastSize;
   private long due;
-  private long dueAfterRest;
-  private Instant nextAfterRest;
+  private long earlyThreshold;
+  private Instant nextEarlySnapshot;
   private boolean writing;
   private boolean closed;
 
@@ -144,9 +144,9 @@ final class RaftSnapshots implements AutoCloseable {
     this.threads = threads;
     this.after = after;
     this.clock = clock;
-    this.nextAfterRest = clock.get().plus(REST);
+    this.nextEarlySnapshot = clock.get().plus(EARLY_MIN_INTERVAL);
     this.due = after;
-    this.dueAfterRest = after / SOONER;
+    this.earlyThreshold = after / EARLY_THRESHOLD_DIVISOR;
     this.onTaken = onTaken;
   }
 
@@ -198,7 +198,7 @@ final class RaftSnapshots implements AutoCloseable {
       marks.clear();
       bytesSince = 0;
       // Delays the first log compaction, to give the server time to start.
-      compactFrom = clock.get().plus(REST);
+      compactFrom = clock.get().plus(EARLY_MIN_INTERVAL);
       schedule(newest.getFile().getFileSize());
     }
     return new Loaded(newest.getTermIndex(), format.read(newest.getFile().getPath()));
@@ -228,7 +228,7 @@ final class RaftSnapshots implements AutoCloseable {
   }
 
   private boolean isDue() {
-    return bytesSince >= due || (bytesSince >= dueAfterRest && hasCome(nextAfterRest));
+    return bytesSince >= due || (bytesSince >= earlyThreshold && hasCome(nextEarlySnapshot));
   }
 
   private boolean hasCome(Instant time) {
@@ -239,16 +239,17 @@ final class RaftSnapshots implements AutoCloseable {
   private void schedule(long size) {
     lastSize = size;
     due = Math.max(after, size);
-    dueAfterRest = Math.max(after / SOONER, size / SOONER_THAN_SIZE);
+    earlyThreshold = Math.max(after / EARLY_THRESHOLD_DIVISOR, size / EARLY_SIZE_DIVISOR);
   }
 
   private void rest(Duration taken) {
-    Duration share = taken.multipliedBy(SHARE);
-    nextAfterRest = clock.get().plus(share.compareTo(REST) > 0 ? share : REST);
+    Duration share = taken.multipliedBy(EARLY_INTERVAL_FACTOR);
+    nextEarlySnapshot =
+        clock.get().plus(share.compareTo(EARLY_MIN_INTERVAL) > 0 ? share : EARLY_MIN_INTERVAL);
   }
 
   /** Makes the next applied entry trigger a snapshot. */
-  synchronized void hurry() {
+  synchronized void requestSnapshot() {
     due = 0;
   }
 
@@ -258,7 +259,8 @@ final class RaftSnapshots implements AutoCloseable {
    */
   void writeLast(Replica replica) {
     synchronized (this) {
-      if (bytesSince <= dueAfterRest / AT_THE_END || lastSize > LARGEST_AT_THE_END) {
+      if (bytesSince <= earlyThreshold / SHUTDOWN_THRESHOLD_DIVISOR
+          || lastSize > MAX_SHUTDOWN_SNAPSHOT_BYTES) {
         return;
       }
       bytesSince = 0;

@@ -56,7 +56,7 @@ final class RatisSettings {
    * Maximum JVM pause that a leader tolerates without stepping down. Remaining the leader is safe
    * as long as a majority agrees, whereas stepping down closes the session of every node.
    */
-  private static final Duration MAX_STANDSTILL = Duration.ofSeconds(10);
+  private static final Duration MAX_JVM_PAUSE = Duration.ofSeconds(10);
 
   /**
    * How long a member that is being added may be unresponsive. The first connection or a snapshot
@@ -92,8 +92,8 @@ final class RatisSettings {
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
     // Keeps Ratis from making the leader step down after a JVM pause of up to MAX_STANDSTILL, for
     // example for garbage collection. The leader continues unless another one has been elected.
-    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(MAX_STANDSTILL));
-    RaftServerConfigKeys.setSleepDeviationThreshold(properties, of(MAX_STANDSTILL));
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(MAX_JVM_PAUSE));
+    RaftServerConfigKeys.setSleepDeviationThreshold(properties, of(MAX_JVM_PAUSE));
     // A long pause of the whole JVM, as on a suspended laptop, must not close the server
     // permanently.
     RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3650, TimeUnit.DAYS));

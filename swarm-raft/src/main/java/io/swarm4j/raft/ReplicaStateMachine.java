@@ -152,7 +152,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
       synchronized (calls) {
         revision = loaded.state().revision();
         rotation.restored(loaded.at().getIndex());
-        note(loaded.state().cluster());
+        trackFeatureLevel(loaded.state().cluster());
         replica.restore(loaded.state());
         replica.termBegan(loaded.at().getTerm());
       }
@@ -271,7 +271,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     LogEntryProto entry = transaction.getLogEntry();
     TermIndex at = TermIndex.valueOf(entry.getTerm(), entry.getIndex());
     ByteBuffer data = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
-    if (KeyRotation.isOne(data)) {
+    if (KeyRotation.isRotationEntry(data)) {
       return rotate(data, at) ? ACCEPTED : REFUSED;
     }
     List<LogEntry> entries =
@@ -296,7 +296,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
       updateLastAppliedTermIndex(at);
       if (accepted) {
         LOG.info("the data key was rotated: index={} keys={}", at.getIndex(), seal.ring());
-        snapshots.hurry();
+        snapshots.requestSnapshot();
       }
       snapshots.applied(at, revision, entry.remaining(), replica);
       return accepted;
@@ -326,7 +326,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
   static boolean follows(LogEntry entry, TermIndex at, long revision, Path folder) {
     boolean ofItsTerm = entry.term() == at.getTerm();
     if (ofItsTerm && revision == 0 && entry.revision() > 1) {
-      throw Damage.missing("the snapshot of revision " + (entry.revision() - 1) + " in " + folder);
+      throw DamageErrors.missing(
+          "the snapshot of revision " + (entry.revision() - 1) + " in " + folder);
     }
     return ofItsTerm && entry.revision() == revision + 1;
   }
@@ -346,14 +347,14 @@ final class ReplicaStateMachine extends BaseStateMachine {
     revision++;
     for (StoreObject put : entry.puts()) {
       if (put instanceof Cluster cluster) {
-        note(cluster);
+        trackFeatureLevel(cluster);
       }
     }
     replica.committed(entry);
     return true;
   }
 
-  private void note(Cluster cluster) {
+  private void trackFeatureLevel(Cluster cluster) {
     if (cluster.featureLevel() > featureLevel) {
       featureLevel = cluster.featureLevel();
       member.levelRaised(featureLevel);

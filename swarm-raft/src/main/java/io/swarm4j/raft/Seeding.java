@@ -48,7 +48,7 @@ final class Seeding {
    */
   static void seed(Map<String, Path> directories, UUID group, KeyRing keys, View state, Time time)
       throws IOException {
-    found(directories, group, keys, time);
+    bootstrapGroup(directories, group, keys, time);
     SnapshotFile format = new SnapshotFile(new Seal(keys, Chance.secure()));
     for (Path directory : directories.values()) {
       long term = DiskState.read(directory, keys).firstTerm();
@@ -61,7 +61,8 @@ final class Seeding {
     }
   }
 
-  private static void found(Map<String, Path> directories, UUID group, KeyRing keys, Time time) {
+  private static void bootstrapGroup(
+      Map<String, Path> directories, UUID group, KeyRing keys, Time time) {
     CountDownLatch begun = new CountDownLatch(directories.size());
     JvmNetwork network = new JvmNetwork();
     List<RaftLog> logs = new ArrayList<>();

@@ -36,7 +36,7 @@ final class Backlog implements ClusterModel.Listener {
    * The groups of waiting tasks whose status must be updated. The status of some tasks in each
    * group does not yet state the current reason why they cannot be scheduled.
    */
-  final ArrayDeque<WaitingTasks> telling = new ArrayDeque<>();
+  final ArrayDeque<WaitingTasks> statusUpdateQueue = new ArrayDeque<>();
 
   /**
    * The tasks with a preassigned node for which the scheduler has yet to check that they fit on
@@ -103,7 +103,7 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   boolean isEmpty() {
-    return queues.isEmpty() && telling.isEmpty() && bound.isEmpty();
+    return queues.isEmpty() && statusUpdateQueue.isEmpty() && bound.isEmpty();
   }
 
   @Override
@@ -117,7 +117,7 @@ final class Backlog implements ClusterModel.Listener {
     if (!waiting.isAssessed()) {
       enqueue(waiting);
     } else {
-      tell(waiting);
+      queueStatusUpdate(waiting);
     }
   }
 
@@ -185,7 +185,7 @@ final class Backlog implements ClusterModel.Listener {
       }
     }
     if (easedCount > model().nodes.slotCount() / 2) {
-      List.copyOf(lookers).forEach(this::startAfresh);
+      List.copyOf(lookers).forEach(this::requeueForAllNodes);
     }
     for (WaitingTasks waiting : lookers) {
       for (int i = 0; i < easedCount; i++) {
@@ -194,7 +194,7 @@ final class Backlog implements ClusterModel.Listener {
       if (waiting.openCount() > 0) {
         enqueue(waiting);
       } else if (waiting.refresh()) {
-        tell(waiting);
+        queueStatusUpdate(waiting);
       }
     }
     easedCount = 0;
@@ -208,7 +208,7 @@ final class Backlog implements ClusterModel.Listener {
     moved.forEach(service -> model().rules.forEachConcerned(service, this::rulesChanged));
     moved.clear();
     if (haveNodesChanged()) {
-      nodeChangesSeen = model().nodes.natureChanges.end();
+      nodeChangesSeen = model().nodes.propertyChanges.end();
       assessed.forEach(waiting -> concerned.add(waiting.group));
       concerned.addAll(held.keySet());
     }
@@ -227,7 +227,7 @@ final class Backlog implements ClusterModel.Listener {
     }
     concerned.clear();
     groups.sort(Comparator.comparingLong(waiting -> waiting.ticket));
-    groups.forEach(this::startAfresh);
+    groups.forEach(this::requeueForAllNodes);
     tasks.sort(Comparator.comparingLong(Held::ticket));
     tasks.forEach(one -> bound.add(one.task));
     hasBoundAgain |= !tasks.isEmpty();
@@ -235,7 +235,7 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   private boolean haveNodesChanged() {
-    return nodeChangesSeen != model().nodes.natureChanges.end();
+    return nodeChangesSeen != model().nodes.propertyChanges.end();
   }
 
   /**
@@ -261,7 +261,7 @@ final class Backlog implements ClusterModel.Listener {
    * the scheduler evaluates all nodes for it again. After a change that affects many nodes, this is
    * cheaper than updating the cached result of each node first.
    */
-  private void startAfresh(WaitingTasks waiting) {
+  private void requeueForAllNodes(WaitingTasks waiting) {
     assessed.remove(waiting);
     needRoom.remove(waiting);
     waiting.forgetVerdicts();
@@ -275,10 +275,10 @@ final class Backlog implements ClusterModel.Listener {
     }
   }
 
-  private void tell(WaitingTasks waiting) {
-    if (!waiting.isTelling) {
-      waiting.isTelling = true;
-      telling.add(waiting);
+  private void queueStatusUpdate(WaitingTasks waiting) {
+    if (!waiting.isQueuedForStatusUpdate) {
+      waiting.isQueuedForStatusUpdate = true;
+      statusUpdateQueue.add(waiting);
     }
   }
 
@@ -354,17 +354,17 @@ final class Backlog implements ClusterModel.Listener {
     }
     waiting.situation = model().situationOf(waiting.group);
     if (waiting.refresh()) {
-      tell(waiting);
+      queueStatusUpdate(waiting);
     }
   }
 
   /**
-   * Removes the first task group from {@link #telling}, the queue of groups that need a status
-   * update. Call this method after the status of every task in the group shows why the task is
-   * waiting.
+   * Removes the first task group from {@link #statusUpdateQueue}, the queue of groups that need a
+   * status update. Call this method after the status of every task in the group shows why the task
+   * is waiting.
    */
-  void told() {
-    telling.remove().isTelling = false;
+  void statusUpdated() {
+    statusUpdateQueue.remove().isQueuedForStatusUpdate = false;
   }
 
   /**

@@ -113,7 +113,7 @@ final class Checks {
   }
 
   boolean isLimitReached(TaskGroup group, int slot) {
-    return group.mostPerNode > 0 && group.service.counts.get(slot) >= group.mostPerNode;
+    return group.maxPerNode > 0 && group.service.counts.get(slot) >= group.maxPerNode;
   }
 
   boolean hasVolumes(TaskGroup group, int slot) {

@@ -196,7 +196,7 @@ final class ClusterModel {
   private void reconsiderAll() {
     nodes.arrange();
     for (int slot : nodes.slotAt) {
-      nodes.natureChanges.add(slot);
+      nodes.propertyChanges.add(slot);
       listener.eased(slot);
     }
   }
@@ -349,7 +349,7 @@ final class ClusterModel {
     Rules ofGroup = group.rules;
     return ofGroup == null
         ? 0
-        : (group.rulesEdition << EDITION_SHIFT) + ofGroup.moves() + nodes.natureChanges.end();
+        : (group.rulesEdition << EDITION_SHIFT) + ofGroup.moves() + nodes.propertyChanges.end();
   }
 
   /**
@@ -547,7 +547,7 @@ final class ClusterModel {
     public NodeSet.Shared nature(TaskGroup group) {
       NodeSet.Shared shared =
           natures.computeIfAbsent(
-              group.needs, any -> share(nodes.natureChanges, slot -> checks.suits(group, slot)));
+              group.needs, any -> share(nodes.propertyChanges, slot -> checks.suits(group, slot)));
       shared.users++;
       return shared;
     }

@@ -10,7 +10,7 @@ final class FailureLog {
   /**
    * The number of recent failures on a node at which the scheduler starts to prefer other nodes.
    */
-  static final int MANY = 5;
+  static final int FAILURE_THRESHOLD = 5;
 
   /** How long a failure counts against a node. */
   static final Duration WINDOW = Duration.ofMinutes(5);
@@ -66,13 +66,13 @@ final class FailureLog {
 
   /**
    * Returns the number of recent task failures on a node, for ranking the node. Fewer than {@link
-   * #MANY} failures do not affect the rank, so the result is then 0.
+   * #FAILURE_THRESHOLD} failures do not affect the rank, so the result is then 0.
    *
    * @param slot the index of the node in the {@link NodeTable}
    */
   int weighing(int slot) {
     int failures = recent.get(slot);
-    return failures >= MANY ? failures : 0;
+    return failures >= FAILURE_THRESHOLD ? failures : 0;
   }
 
   int recent(int slot) {

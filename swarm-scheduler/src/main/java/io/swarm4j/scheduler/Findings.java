@@ -281,7 +281,7 @@ final class Findings {
           () ->
               new Finding(
                   Checks.MAX_REPLICAS,
-                  "has " + present + " of at most " + Texts.tasks(group.mostPerNode),
+                  "has " + present + " of at most " + Texts.tasks(group.maxPerNode),
                   12,
                   Subject.SPEC,
                   "allow " + (present + 1) + " replicas per node"));

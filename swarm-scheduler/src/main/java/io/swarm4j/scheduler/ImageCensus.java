@@ -31,7 +31,7 @@ final class ImageCensus {
    */
   boolean update(NodeId id, @Nullable Node now) {
     Node before = now == null ? nodes.remove(id) : nodes.put(id, now);
-    if (before != null && now != null && !NodeTable.differsInNature(before, now)) {
+    if (before != null && now != null && !NodeTable.differsInProperties(before, now)) {
       return false;
     }
     boolean wasMixed = isMixed();

@@ -30,7 +30,7 @@ final class Leaving {
    * indexes of their nodes. Returns an empty array if the service limits its replicas per node.
    */
   static int[] nodes(WaitingTasks waiting, State state, ClusterModel model) {
-    if (waiting.group.mostPerNode > 0 || !takesOver(waiting, state)) {
+    if (waiting.group.maxPerNode > 0 || !takesOver(waiting, state)) {
       return NONE;
     }
     return waiting.first(MAX_COUNT).stream()

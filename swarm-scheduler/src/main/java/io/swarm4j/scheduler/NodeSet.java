@@ -10,7 +10,7 @@ final class NodeSet {
   private final Journal changes;
   private final Membership membership;
   private long[] bits = new long[0];
-  private long deal = -1;
+  private long positionEpoch = -1;
   private long seen;
 
   /** Decides whether a node belongs to the set. */
@@ -37,7 +37,9 @@ final class NodeSet {
   long[] bits() {
     table.arrange();
     int nodes = table.slotAt.length;
-    if (deal != table.deal || !changes.keeps(seen) || changes.end() - seen > nodes) {
+    if (positionEpoch != table.positionEpoch
+        || !changes.keeps(seen)
+        || changes.end() - seen > nodes) {
       long[] fresh = new long[Bits.words(nodes)];
       for (int position = 0; position < nodes; position++) {
         if (membership.includes(table.slotAt[position])) {
@@ -45,7 +47,7 @@ final class NodeSet {
         }
       }
       bits = fresh;
-      deal = table.deal;
+      positionEpoch = table.positionEpoch;
     } else {
       for (; seen < changes.end(); seen++) {
         int slot = changes.at(seen);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeTable {
   private static final int ROOM_CHANGES = 1 << 14;
-  private static final int NATURE_CHANGES = 1 << 10;
+  private static final int PROPERTY_CHANGES = 1 << 10;
   private static final int SLOT_BITS = 19;
 
   private final long seed;
@@ -78,7 +78,7 @@ final class NodeTable {
    * The table indexes of the nodes that were recently added, removed or changed. A change concerns
    * a property of the node itself, such as its availability or labels.
    */
-  final Journal natureChanges = new Journal(NATURE_CHANGES);
+  final Journal propertyChanges = new Journal(PROPERTY_CHANGES);
 
   final ImageCensus images = new ImageCensus();
 
@@ -87,7 +87,7 @@ final class NodeTable {
    * Bit sets of nodes use a node's position in that order as the bit index. A bit set is therefore
    * invalid once this counter has changed.
    */
-  long deal;
+  long positionEpoch;
 
   NodeTable(long seed) {
     this.seed = seed;
@@ -175,7 +175,7 @@ final class NodeTable {
     } else if (inPosition) {
       Bits.set(ready, positions[slot], node.isSchedulable());
     }
-    natureChanges.add(slot);
+    propertyChanges.add(slot);
     Resources total = node.capacity();
     if (!total.equals(totals[slot])) {
       Resources old = totals[slot];
@@ -191,11 +191,11 @@ final class NodeTable {
   }
 
   private static boolean differs(Node before, Node after) {
-    return before.isSchedulable() != after.isSchedulable() || differsInNature(before, after);
+    return before.isSchedulable() != after.isSchedulable() || differsInProperties(before, after);
   }
 
   /** Checks whether a node has changed in a property that constraints or filters can inspect. */
-  static boolean differsInNature(Node before, Node after) {
+  static boolean differsInProperties(Node before, Node after) {
     return before.role() != after.role()
         || !before.status().address().equals(after.status().address())
         || !Objects.equals(before.spec(), after.spec())
@@ -209,7 +209,7 @@ final class NodeTable {
       return -1;
     }
     nodes[slot] = null;
-    natureChanges.add(slot);
+    propertyChanges.add(slot);
     inPosition = false;
     return slot;
   }
@@ -332,7 +332,7 @@ final class NodeTable {
       return;
     }
     inPosition = true;
-    deal++;
+    positionEpoch++;
     long[] lots = new long[slotCount];
     int count = 0;
     for (int slot = 0; slot < slotCount; slot++) {

@@ -36,10 +36,10 @@ final class Presence {
    * node has changed. Call this method before reading the counts.
    */
   void refresh() {
-    if (seen == nodes.natureChanges.end()) {
+    if (seen == nodes.propertyChanges.end()) {
       return;
     }
-    seen = nodes.natureChanges.end();
+    seen = nodes.propertyChanges.end();
     version++;
     values = topology.values();
     counts = new int[topology.valueCount()];
@@ -61,7 +61,7 @@ final class Presence {
    * @param by 1 if a task was added to the node, or -1 if a task was removed
    */
   void count(int slot, int by) {
-    if (seen == nodes.natureChanges.end() && nodes.nodeIn(slot) != null) {
+    if (seen == nodes.propertyChanges.end() && nodes.nodeIn(slot) != null) {
       counts[values[slot]] += by;
       total += by;
       version++;

@@ -58,7 +58,9 @@ final class QuotaGate {
   }
 
   private static boolean waits(Task task) {
-    return task.state() == TaskState.PENDING && task.isDesiredAlive() && TaskWaits.isForQuota(task);
+    return task.state() == TaskState.PENDING
+        && task.isDesiredAlive()
+        && TaskWaits.isWaitingForQuota(task);
   }
 
   private void note(Task task) {

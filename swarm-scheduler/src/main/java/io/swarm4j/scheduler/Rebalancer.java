@@ -102,7 +102,7 @@ public final class Rebalancer implements Reconciler {
     if (present == null || !present.isUnderWay()) {
       if (tx.cluster().spec().rebalance()
           && changes.stream()
-              .anyMatch(change -> isNewPlace(change) || wasPassedOver(change, present))) {
+              .anyMatch(change -> makesNodeAvailable(change) || wasPassedOver(change, present))) {
         tx.put(tx.cluster().withRebalancing(Rebalancing.begun(tx.now())));
       }
       end();
@@ -118,7 +118,7 @@ public final class Rebalancer implements Reconciler {
       }
     }
     waits &= changes.stream().noneMatch(change -> change.latest() instanceof Service);
-    boolean dropped = leaving.removeIf(id -> cameToNothing(tx, id));
+    boolean dropped = leaving.removeIf(id -> wasCancelled(tx, id));
     if (failure != null) {
       tx.put(
           tx.cluster().withRebalancing(present.withProgress(moved, "").ended(tx.now(), failure)));
@@ -139,7 +139,7 @@ public final class Rebalancer implements Reconciler {
    * Checks whether a task that was chosen for moving to another node is no longer being moved. If
    * so, the current rebalancing will not choose that task again.
    */
-  private boolean cameToNothing(Transaction tx, TaskId id) {
+  private boolean wasCancelled(Transaction tx, TaskId id) {
     Task task = tx.task(id);
     boolean stays = task == null || !restarts.isMoving(tx, task);
     if (stays) {
@@ -149,7 +149,7 @@ public final class Rebalancer implements Reconciler {
   }
 
   /** Checks whether a change makes a node available for new tasks. */
-  private static boolean isNewPlace(Change change) {
+  private static boolean makesNodeAvailable(Change change) {
     return change.after() instanceof Node after
         && after.isSchedulable()
         && !(change.before() instanceof Node before && before.isSchedulable());

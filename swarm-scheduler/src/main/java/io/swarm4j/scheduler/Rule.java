@@ -267,13 +267,13 @@ abstract class Rule {
     @Override
     void refresh() {
       own.refresh();
-      if (limit.maxSkew() > 0 && seen != nodes.natureChanges.end()) {
+      if (limit.maxSkew() > 0 && seen != nodes.propertyChanges.end()) {
         long[] able = group.nature.set.bits().clone();
         for (int word = 0; word < able.length; word++) {
           able[word] &= nodes.ready[word];
         }
         eligible = own.valuesOf(able);
-        seen = nodes.natureChanges.end();
+        seen = nodes.propertyChanges.end();
       }
     }
 

@@ -36,7 +36,7 @@ final class SchedulingState {
   static int of(Task task) {
     TaskState state = task.state();
     if (state == TaskState.PENDING) {
-      if (!task.isDesiredAlive() || TaskWaits.isForQuota(task)) {
+      if (!task.isDesiredAlive() || TaskWaits.isWaitingForQuota(task)) {
         return NONE;
       }
       return task.nodeId() == null ? WAITING : BOUND;

@@ -77,8 +77,8 @@ final class SchedulingTurns {
         place(backlog.next(), tx);
       }
     } while (backlog.recheckByRules() && !tx.isFull());
-    while (!backlog.telling.isEmpty() && !tx.isFull()) {
-      tell(backlog.telling.element(), tx);
+    while (!backlog.statusUpdateQueue.isEmpty() && !tx.isFull()) {
+      updateStatuses(backlog.statusUpdateQueue.element(), tx);
     }
     if (!quotas.release(tx) || !backlog.isEmpty()) {
       control.again();
@@ -201,7 +201,7 @@ final class SchedulingTurns {
    * its volume was chosen only earlier in the same transaction.
    */
   private static boolean bindsToHome(Task task, Transaction tx) {
-    NodeId home = VolumeHomes.onlyHome(tx, task);
+    NodeId home = VolumeHomes.requiredHome(tx, task);
     if (home != null) {
       tx.put(task.withNodeId(home));
     }
@@ -230,15 +230,15 @@ final class SchedulingTurns {
         : model.fill(waiting.group, now);
   }
 
-  private void tell(WaitingTasks waiting, Transaction tx) {
-    while (waiting.hasUntold() && !tx.isFull()) {
-      Task task = tx.task(waiting.nextUntold());
+  private void updateStatuses(WaitingTasks waiting, Transaction tx) {
+    while (waiting.hasStaleStatus() && !tx.isFull()) {
+      Task task = tx.task(waiting.nextWithStaleStatus());
       if (task != null && SchedulingState.of(task) == SchedulingState.WAITING) {
         explain(task, waiting.text(), waiting.reason(), tx);
       }
     }
-    if (!waiting.hasUntold()) {
-      backlog.told();
+    if (!waiting.hasStaleStatus()) {
+      backlog.statusUpdated();
     }
   }
 

@@ -82,17 +82,19 @@ final class ScopeUsage {
     }
     if (!accounts.isEmpty()) {
       state.in(scope.name()).tasks().stream().filter(this::holds).forEach(this::add);
-      justEnded.stream().filter(task -> holds(task) && hasHeir(task)).forEach(this::bequeath);
+      justEnded.stream()
+          .filter(task -> holds(task) && hasPendingReplacement(task))
+          .forEach(this::reserveForReplacement);
     }
   }
 
-  private boolean hasHeir(Task ended) {
+  private boolean hasPendingReplacement(Task ended) {
     return state.tasksIn(ended.serviceId(), ended.slot()).stream()
         .filter(task -> task.iteration() == ended.iteration() && task.isDesiredAlive())
         .anyMatch(task -> task.state() == TaskState.PENDING);
   }
 
-  private void bequeath(Task ended) {
+  private void reserveForReplacement(Task ended) {
     Service service = state.service(ended.serviceId());
     if (service != null && service.specAt(ended.specVersion()) != null) {
       count(ended, false);

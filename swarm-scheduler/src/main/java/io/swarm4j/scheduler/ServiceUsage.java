@@ -40,7 +40,7 @@ final class ServiceUsage {
   private final NodeTable table;
   private Presence[] presences = NO_PRESENCES;
   private long @Nullable [] present;
-  private long deal;
+  private long positionEpoch;
 
   ServiceUsage(ServiceId id, NodeTable table) {
     this.id = id;
@@ -63,7 +63,7 @@ final class ServiceUsage {
     return added;
   }
 
-  private void tellPresences(int slot, int by) {
+  private void updatePresences(int slot, int by) {
     for (Presence presence : presences) {
       presence.count(slot, by);
     }
@@ -73,19 +73,19 @@ final class ServiceUsage {
     if (counts.increment(slot) == 1 && present != null) {
       mark(slot, true);
     }
-    tellPresences(slot, 1);
+    updatePresences(slot, 1);
   }
 
   void countDown(int slot) {
     if (counts.decrement(slot) == 0 && present != null) {
       mark(slot, false);
     }
-    tellPresences(slot, -1);
+    updatePresences(slot, -1);
   }
 
   private void mark(int slot, boolean on) {
     int position = table.positions[slot];
-    if (present != null && deal == table.deal && position >= 0) {
+    if (present != null && positionEpoch == table.positionEpoch && position >= 0) {
       Bits.set(present, position, on);
     }
   }
@@ -107,9 +107,9 @@ final class ServiceUsage {
       return;
     }
     long[] bits = present;
-    if (bits == null || deal != table.deal) {
+    if (bits == null || positionEpoch != table.positionEpoch) {
       bits = new long[candidates.length];
-      deal = table.deal;
+      positionEpoch = table.positionEpoch;
       present = bits;
       for (int place = 0; place < counts.places(); place++) {
         if (counts.keyAt(place) >= 0) {

@@ -36,7 +36,7 @@ final class TaskGroup {
   final int[] ports;
 
   /** The maximum number of the service's tasks on one node, or 0 for no limit. */
-  final int mostPerNode;
+  final int maxPerNode;
 
   /** The scheduling priority. Groups with a higher priority are placed first. */
   final int priority;
@@ -132,7 +132,7 @@ final class TaskGroup {
     this.memory = reserved.memoryBytes();
     this.generic = GenericPool.merged(reserved.generic());
     this.ports = PortCounts.of(spec.endpoint().ports());
-    this.mostPerNode = spec.task().placement().maxReplicasPerNode();
+    this.maxPerNode = spec.task().placement().maxReplicasPerNode();
     this.priority = spec.task().placement().priority();
     this.clusterMounts =
         spec.task().container().mounts().stream()
@@ -152,7 +152,7 @@ final class TaskGroup {
     this.simple =
         generic.isEmpty()
             && ports.length == 0
-            && mostPerNode == 0
+            && maxPerNode == 0
             && clusterMounts.isEmpty()
             && filters.isEmpty();
   }

@@ -40,7 +40,7 @@ final class Topology {
    * The array is indexed by {@link NodeTable} slot.
    */
   int[] values() {
-    Journal changes = table.natureChanges;
+    Journal changes = table.propertyChanges;
     if (seen < 0 || !changes.keeps(seen)) {
       for (int slot = 0; slot < table.slotCount(); slot++) {
         read(slot);

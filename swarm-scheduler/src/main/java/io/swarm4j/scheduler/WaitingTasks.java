@@ -23,7 +23,7 @@ final class WaitingTasks {
   private TaskId[] ids = new TaskId[4];
   private int head;
   private int tail;
-  private int told;
+  private int firstStaleStatus;
   private int alive;
 
   private boolean assessed;
@@ -55,7 +55,7 @@ final class WaitingTasks {
    * Whether these tasks are queued for a status update. The update writes into each task why it
    * cannot be scheduled yet.
    */
-  boolean isTelling;
+  boolean isQueuedForStatusUpdate;
 
   WaitingTasks(TaskGroup group, Checks checks) {
     this.group = group;
@@ -77,7 +77,7 @@ final class WaitingTasks {
   private void moveToFront() {
     System.arraycopy(ids, head, ids, 0, tail - head);
     Arrays.fill(ids, tail - head, tail, null);
-    told = Math.max(0, told - head);
+    firstStaleStatus = Math.max(0, firstStaleStatus - head);
     tail -= head;
     head = 0;
   }
@@ -94,14 +94,14 @@ final class WaitingTasks {
       int keptTold = 0;
       for (int i = head; i < tail; i++) {
         if (isWaiting.test(ids[i])) {
-          keptTold += i < told ? 1 : 0;
+          keptTold += i < firstStaleStatus ? 1 : 0;
           ids[kept++] = ids[i];
         }
       }
       Arrays.fill(ids, kept, tail, null);
       head = 0;
       tail = kept;
-      told = keptTold;
+      firstStaleStatus = keptTold;
     }
   }
 
@@ -148,7 +148,7 @@ final class WaitingTasks {
    */
   void skip() {
     ids[head++] = null;
-    told = Math.max(told, head);
+    firstStaleStatus = Math.max(firstStaleStatus, head);
   }
 
   /** Checks whether the filter results of all nodes are cached. */
@@ -259,10 +259,10 @@ final class WaitingTasks {
       if (!newText.equals(text)) {
         text = newText;
         reason = newReason;
-        told = head;
+        firstStaleStatus = head;
       }
     }
-    return told < tail;
+    return firstStaleStatus < tail;
   }
 
   String text() {
@@ -273,15 +273,15 @@ final class WaitingTasks {
     return reason;
   }
 
-  boolean hasUntold() {
-    return told < tail;
+  boolean hasStaleStatus() {
+    return firstStaleStatus < tail;
   }
 
   /**
    * Returns the next waiting task whose status does not yet say why no node accepts it. The caller
    * must update that status, because the next call returns the following task.
    */
-  TaskId nextUntold() {
-    return ids[told++];
+  TaskId nextWithStaleStatus() {
+    return ids[firstStaleStatus++];
   }
 }

@@ -31,7 +31,7 @@ import java.util.TreeSet;
  */
 public final class CompanyCheck {
   /** How long to watch a reactivated node, to verify that no tasks move back to it. */
-  private static final Duration STILLNESS = Duration.ofMillis(500);
+  private static final Duration REACTIVATION_WATCH = Duration.ofMillis(500);
 
   private static final String PAGE = "/balance/1";
 
@@ -238,7 +238,8 @@ public final class CompanyCheck {
         () -> {
           Set<TaskId> before = ids();
           swarm.nodes().availability(worker, Availability.ACTIVE);
-          boolean moved = swarm.await(view -> Company.busyTasks(view, worker) > 0, STILLNESS);
+          boolean moved =
+              swarm.await(view -> Company.busyTasks(view, worker) > 0, REACTIVATION_WATCH);
           expect(!moved && ids().equals(before), "no task to move", company.state());
           return "";
         });

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /** Formats the state of a swarm as text tables of its nodes, services and tasks. */
 public final class StateTable {
   /** How long a task stays in the table after it has terminated. */
-  private static final Duration AFTERGLOW = Duration.ofSeconds(10);
+  private static final Duration TERMINATED_TASK_RETENTION = Duration.ofSeconds(10);
 
   private StateTable() {}
 
@@ -127,7 +127,7 @@ public final class StateTable {
   private static boolean isShown(Task task, Instant now) {
     return task.isDesiredAlive()
         || !task.state().isTerminal()
-        || task.status().at().plus(AFTERGLOW).isAfter(now);
+        || task.status().at().plus(TERMINATED_TASK_RETENTION).isAfter(now);
   }
 
   private static String nodeName(View view, Task task) {

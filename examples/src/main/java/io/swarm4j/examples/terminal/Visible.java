@@ -13,14 +13,14 @@ public final class Visible {
    * Returns the text with each control or format character replaced by its Unicode escape sequence.
    */
   public static String text(String text) {
-    if (text.chars().noneMatch(Visible::isObeyed)) {
+    if (text.chars().noneMatch(Visible::needsEscape)) {
       return text;
     }
     StringBuilder shown = new StringBuilder();
     text.chars()
         .forEach(
             each -> {
-              if (isObeyed(each)) {
+              if (needsEscape(each)) {
                 shown.append(String.format(Locale.ROOT, "\\u%04x", each));
               } else {
                 shown.append((char) each);
@@ -33,7 +33,7 @@ public final class Visible {
    * Returns whether a character is a control character or a format character, such as one that
    * changes the text direction.
    */
-  private static boolean isObeyed(int each) {
+  private static boolean needsEscape(int each) {
     return Character.isISOControl(each) || Character.getType(each) == Character.FORMAT;
   }
 }

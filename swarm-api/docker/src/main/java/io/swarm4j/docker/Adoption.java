@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * Recovers the containers that a previous run of the node left on the container engine. Containers
  * that are running, paused or have exited are adopted, and the node's other containers are removed.
  *
- * <p>If the engine fails partway through, {@link #carryOut} can be called again and continues with
- * the remaining containers. Only one thread may use an instance at a time.
+ * <p>If the engine fails partway through, {@link #scanContainers} can be called again and continues
+ * with the remaining containers. Only one thread may use an instance at a time.
  */
 final class Adoption {
   private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
@@ -42,7 +42,7 @@ final class Adoption {
    * Containers that this process already manages or is removing are skipped. This method blocks,
    * but does not wait for the removals to finish.
    */
-  Adoption carryOut() {
+  Adoption scanContainers() {
     Set<TaskId> kept = new HashSet<>(runtime.tasks());
     for (Container found : runtime.onEngine().all()) {
       TaskId task = runtime.onEngine().task(found).orElse(null);

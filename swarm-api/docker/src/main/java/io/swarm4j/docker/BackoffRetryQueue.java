@@ -34,36 +34,41 @@ final class BackoffRetryQueue {
   private static final double JITTER = 0.2;
 
   /** The number of consecutive failures of a call at which a warning is logged. */
-  private static final int NOTABLE = 4;
+  private static final int WARN_AFTER_FAILURES = 4;
 
-  private final int most;
-  private final Duration prompt;
+  private final int maxConcurrentCalls;
+  private final Duration overdueAfter;
   private final Executor work;
   private final Loop loop;
   private final Chance chance;
-  private final BooleanSupplier inReach;
+  private final BooleanSupplier engineReachable;
   private final Set<Call<?>> open = ConcurrentHashMap.newKeySet();
   private final ArrayDeque<Call<?>> due = new ArrayDeque<>();
-  private int underWay;
+  private int callsInFlight;
 
   /**
    * Creates an empty queue.
    *
-   * @param most the maximum number of concurrent calls
-   * @param prompt how long a call may be pending before {@link #trouble} reports it
+   * @param maxConcurrentCalls the maximum number of concurrent calls
+   * @param overdueAfter how long a call may be pending before {@link #trouble} reports it
    * @param work the executor that runs the blocking calls
    * @param chance the source of jitter, which is used only on {@code loop}
-   * @param inReach returns whether the engine is reachable. Calls are held back while it returns
-   *     false, and the owner must call {@link #tryNow} when the engine is back
+   * @param engineReachable returns whether the engine is reachable. Calls are held back while it
+   *     returns false, and the owner must call {@link #tryNow} when the engine is back
    */
   BackoffRetryQueue(
-      int most, Duration prompt, Executor work, Loop loop, Chance chance, BooleanSupplier inReach) {
-    this.most = most;
-    this.prompt = prompt;
+      int maxConcurrentCalls,
+      Duration overdueAfter,
+      Executor work,
+      Loop loop,
+      Chance chance,
+      BooleanSupplier engineReachable) {
+    this.maxConcurrentCalls = maxConcurrentCalls;
+    this.overdueAfter = overdueAfter;
     this.work = work;
     this.loop = loop;
     this.chance = chance;
-    this.inReach = inReach;
+    this.engineReachable = engineReachable;
   }
 
   /**
@@ -82,8 +87,9 @@ final class BackoffRetryQueue {
    * @param wanted checked after each failure. If it returns false, the result fails with that
    *     failure instead of being retried
    */
-  <T> CompletionStage<T> insist(String what, Supplier<T> call, BooleanSupplier wanted) {
-    return begin(new Call<>(what, call, EngineFailures::mayPass, wanted));
+  <T> CompletionStage<T> getRetryingServerErrors(
+      String what, Supplier<T> call, BooleanSupplier wanted) {
+    return begin(new Call<>(what, call, EngineFailures::isRetryable, wanted));
   }
 
   private <T> CompletionStage<T> begin(Call<T> call) {
@@ -106,7 +112,7 @@ final class BackoffRetryQueue {
    * how many others there are.
    */
   String trouble() {
-    Instant notable = loop.now().minus(prompt);
+    Instant notable = loop.now().minus(overdueAfter);
     List<Call<?>> old =
         open.stream()
             .filter(call -> call.since.isBefore(notable))
@@ -132,13 +138,13 @@ final class BackoffRetryQueue {
   }
 
   private void pump() {
-    while (underWay < most && !due.isEmpty() && inReach.getAsBoolean()) {
-      underWay++;
+    while (callsInFlight < maxConcurrentCalls && !due.isEmpty() && engineReachable.getAsBoolean()) {
+      callsInFlight++;
       Call<?> next = due.remove();
       try {
         work.execute(next);
       } catch (RejectedExecutionException closed) {
-        underWay--;
+        callsInFlight--;
         next.fail(closed);
       }
     }
@@ -179,7 +185,7 @@ final class BackoffRetryQueue {
     private void afterwards(Runnable step) {
       loop.execute(
           () -> {
-            underWay--;
+            callsInFlight--;
             step.run();
             pump();
           });
@@ -202,7 +208,7 @@ final class BackoffRetryQueue {
       }
       trouble = EngineFailures.text(failure);
       LOG.debug("{} failed and will be retried", what, failure);
-      if (++failures == NOTABLE) {
+      if (++failures == WARN_AFTER_FAILURES) {
         LOG.warn(
             "the container engine has repeatedly failed to complete {}, which is still being"
                 + " retried: {}",

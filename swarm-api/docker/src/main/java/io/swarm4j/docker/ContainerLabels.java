@@ -30,7 +30,7 @@ final class ContainerLabels {
   private static final String PAYLOADS = "io.swarm4j.payloads";
 
   private static final Pattern PAYLOAD = Pattern.compile("(secret|config):([^,]+)@(\\d{1,9})");
-  private static final String REFERENCE = "com.docker.swarm.";
+  private static final String DOCKER_PREFIX = "com.docker.swarm.";
 
   private ContainerLabels() {}
 
@@ -51,13 +51,13 @@ final class ContainerLabels {
     if (!context.files().isEmpty()) {
       labels.put(PAYLOADS, text(TaskFile.versions(context.files())));
     }
-    labels.put(REFERENCE + "task", "");
-    labels.put(REFERENCE + "task.id", context.task().id().toString());
-    labels.put(REFERENCE + "task.name", ContainerNames.of(context));
-    labels.put(REFERENCE + "service.id", context.task().serviceId().toString());
-    labels.put(REFERENCE + "service.name", context.service().name());
+    labels.put(DOCKER_PREFIX + "task", "");
+    labels.put(DOCKER_PREFIX + "task.id", context.task().id().toString());
+    labels.put(DOCKER_PREFIX + "task.name", ContainerNames.of(context));
+    labels.put(DOCKER_PREFIX + "service.id", context.task().serviceId().toString());
+    labels.put(DOCKER_PREFIX + "service.name", context.service().name());
     if (context.task().nodeId() != null) {
-      labels.put(REFERENCE + "node.id", context.task().nodeId().toString());
+      labels.put(DOCKER_PREFIX + "node.id", context.task().nodeId().toString());
     }
     return labels;
   }

@@ -42,7 +42,7 @@ final class ContainerLogReading implements AutoCloseable {
    * Whether this class must select the last lines of the log itself, because the container engine's
    * {@code tail} option would return the wrong lines.
    */
-  private final boolean exact;
+  private final boolean appliesTailLocally;
 
   private LogPosition position = new LogPosition();
   private boolean tailRead;
@@ -68,16 +68,16 @@ final class ContainerLogReading implements AutoCloseable {
     this.source = source;
     this.options = options;
     this.sink = sink;
-    this.exact =
+    this.appliesTailLocally =
         options.tail() >= 0 && !(options.stdout() && options.stderr() && options.since() == null);
   }
 
   /** Starts reading the log. Lines are delivered on threads that may block. */
   void start() {
     position = new LogPosition();
-    if (exact && !tailRead) {
+    if (appliesTailLocally && !tailRead) {
       run(command(false).withTailAll(), new LastLines());
-    } else if (exact || options.tail() < 0) {
+    } else if (appliesTailLocally || options.tail() < 0) {
       run(command(options.follow()).withTailAll(), new All());
     } else {
       if (options.tail() == 0) {
@@ -88,8 +88,8 @@ final class ContainerLogReading implements AutoCloseable {
   }
 
   /** Reopens the log stream and continues after the last line that was read. */
-  private void goOn() {
-    Optional<Instant> from = exact && !tailRead ? Optional.empty() : position.rewind();
+  private void resume() {
+    Optional<Instant> from = appliesTailLocally && !tailRead ? Optional.empty() : position.rewind();
     if (from.isEmpty()) {
       start();
       return;
@@ -101,8 +101,8 @@ final class ContainerLogReading implements AutoCloseable {
     run(command, new All());
   }
 
-  private synchronized void goOnLater() {
-    next = runtime.loop().schedule(pause, this::goOn);
+  private synchronized void resumeLater() {
+    next = runtime.loop().schedule(pause, this::resume);
     Duration longer = pause.multipliedBy(2);
     pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
   }
@@ -155,7 +155,7 @@ final class ContainerLogReading implements AutoCloseable {
     return !isClosed() && (options.since() == null || !line.at().isBefore(options.since()));
   }
 
-  private void hand(Line line) {
+  private void deliver(Line line) {
     sink.line(line.at(), line.stream(), line.bytes());
   }
 
@@ -167,14 +167,14 @@ final class ContainerLogReading implements AutoCloseable {
     if (runtime.isReleased()) {
       atEnd.run();
     } else if (cause != null && EngineFailures.isOutage(cause)) {
-      goOnLater();
-    } else if (cause == null || EngineFailures.isPassing(cause)) {
+      resumeLater();
+    } else if (cause == null || EngineFailures.isTransientServerError(cause)) {
       source
           .runs()
           .whenComplete(
               (runs, failure) -> {
                 if (Boolean.TRUE.equals(runs)) {
-                  goOnLater();
+                  resumeLater();
                 } else {
                   runtime.work().execute(atEnd);
                 }
@@ -207,7 +207,7 @@ final class ContainerLogReading implements AutoCloseable {
     void line(Line line) {
       if (isWanted(line) && position.pass(line.stream(), line.at())) {
         pause = FIRST_PAUSE;
-        hand(line);
+        deliver(line);
       }
     }
 
@@ -263,10 +263,10 @@ final class ContainerLogReading implements AutoCloseable {
       if (isClosed()) {
         return;
       }
-      last.forEach(ContainerLogReading.this::hand);
+      last.forEach(ContainerLogReading.this::deliver);
       tailRead = true;
       if (options.follow()) {
-        goOn();
+        resume();
       } else {
         sink.end();
       }

@@ -57,15 +57,15 @@ final class ContainerMounts {
    */
   static void requireKnown(List<Mount> mounts, EngineConnection engine) {
     for (Mount mount : mounts) {
-      if (mount.options().contains("ReadOnlyForceRecursive") && !engine.speaks(1, 44)) {
+      if (mount.options().contains("ReadOnlyForceRecursive") && !engine.supportsApi(1, 44)) {
         throw tooOld(mount, "ReadOnlyForceRecursive", 25);
       }
-      if (mount.subpath() != null && !engine.speaks(1, 45)) {
+      if (mount.subpath() != null && !engine.supportsApi(1, 45)) {
         throw tooOld(mount, "a subpath", 26);
       }
       if (mount.type() == Mount.MountType.TMPFS
           && !mount.options().isEmpty()
-          && !engine.speaks(1, 46)) {
+          && !engine.supportsApi(1, 46)) {
         throw tooOld(mount, "a tmpfs option", 27);
       }
     }

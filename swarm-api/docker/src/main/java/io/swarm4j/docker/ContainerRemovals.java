@@ -35,12 +35,12 @@ final class ContainerRemovals {
    * The number of failed attempts at which a warning is logged. A few failures are normal, for
    * example while another removal of the container is in progress.
    */
-  private static final int NOTABLE = 4;
+  private static final int WARN_AFTER_FAILURES = 4;
 
   private final Function<String, CompletionStage<?>> engine;
   private final Loop loop;
   private final Chance chance;
-  private final Map<String, Removal> underWay = new ConcurrentHashMap<>();
+  private final Map<String, Removal> pendingRemovals = new ConcurrentHashMap<>();
 
   /**
    * Creates the removal queue for one engine.
@@ -58,7 +58,7 @@ final class ContainerRemovals {
   /** Starts removing a container, or returns the removal that is already in progress. */
   Removal remove(String id, @Nullable TaskId task, String name) {
     Removal fresh = new Removal(id, task, name);
-    Removal present = underWay.putIfAbsent(id, fresh);
+    Removal present = pendingRemovals.putIfAbsent(id, fresh);
     if (present == null) {
       loop.execute(fresh::attempt);
     }
@@ -67,7 +67,7 @@ final class ContainerRemovals {
 
   /** Returns the pending removals that have failed at least once, oldest first. */
   List<StuckRemoval> stuck() {
-    return underWay.values().stream()
+    return pendingRemovals.values().stream()
         .map(removal -> removal.refused)
         .filter(Objects::nonNull)
         .sorted(Comparator.comparing(StuckRemoval::since).thenComparing(StuckRemoval::name))
@@ -79,7 +79,7 @@ final class ContainerRemovals {
    * the cause of the failures may have gone away.
    */
   void tryNow() {
-    loop.execute(() -> underWay.values().forEach(Removal::hurry));
+    loop.execute(() -> pendingRemovals.values().forEach(Removal::hurry));
   }
 
   /** The removal of one container, together with its retry state. */
@@ -134,17 +134,17 @@ final class ContainerRemovals {
 
     private void succeeded() {
       StuckRemoval before = refused;
-      if (before != null && before.attempts() >= NOTABLE) {
+      if (before != null && before.attempts() >= WARN_AFTER_FAILURES) {
         LOG.info("container={} was removed after {} failed attempts", name, before.attempts());
       }
-      underWay.remove(id);
+      pendingRemovals.remove(id);
       gone.complete(null);
     }
 
     private void failed(Throwable failure) {
       if (failure instanceof InterruptedException
           || failure instanceof RejectedExecutionException) {
-        underWay.remove(id);
+        pendingRemovals.remove(id);
         // Stops retrying, because the runtime is closing. The node's next run will find the
         // container.
         gone.completeExceptionally(failure);
@@ -155,7 +155,7 @@ final class ContainerRemovals {
       Instant since = before == null ? loop.now() : before.since();
       String detail = EngineFailures.text(failure);
       refused = new StuckRemoval(task, name, detail, attempts, since);
-      if (attempts == NOTABLE) {
+      if (attempts == WARN_AFTER_FAILURES) {
         LOG.warn(
             "container={} could not be removed, and the node keeps retrying: {}", name, detail);
       }

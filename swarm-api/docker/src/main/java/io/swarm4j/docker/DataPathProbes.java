@@ -105,7 +105,7 @@ final class DataPathProbes {
   private final Supplier<View> states;
   private final End end;
   private final Loop loop;
-  private final Map<NodeId, Instant> heard = new HashMap<>();
+  private final Map<NodeId, Instant> lastReceived = new HashMap<>();
   private final Map<NodeId, Instant> answered = new HashMap<>();
   private View listed = View.EMPTY;
   private List<Peer> ready = List.of();
@@ -177,8 +177,8 @@ final class DataPathProbes {
       greeted = (greeted + 1) % peers.size();
       send(peers.get(greeted), GREETING);
     }
-    heard.keySet().removeIf(id -> states.get().node(id) == null);
-    answered.keySet().retainAll(heard.keySet());
+    lastReceived.keySet().removeIf(id -> states.get().node(id) == null);
+    answered.keySet().retainAll(lastReceived.keySet());
     if (peers.isEmpty() || !isInDoubt()) {
       silentSince = null;
       trouble = "";
@@ -224,7 +224,7 @@ final class DataPathProbes {
     if (sender == null) {
       return;
     }
-    heard.put(from, loop.now());
+    lastReceived.put(from, loop.now());
     confirmed = end.advertised();
     if (kind == REQUEST) {
       send(sender, ANSWER);
@@ -262,7 +262,7 @@ final class DataPathProbes {
       // start of the check. They may have been sent before the check began.
       Instant settled = began.plus(REPEAT);
       found.complete(
-          silent.stream().map(peer -> blocked(peer, since(heard, peer, settled))).toList());
+          silent.stream().map(peer -> blocked(peer, since(lastReceived, peer, settled))).toList());
     }
   }
 

@@ -39,7 +39,7 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   private @Nullable DatagramSocket in;
   private @Nullable DatagramChannel out;
   private volatile Runnable moved = () -> {};
-  private boolean told;
+  private boolean planeInformed;
   private boolean closed;
 
   /**
@@ -82,7 +82,7 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
    * @param onMove runs after the node's new local and advertised addresses have been passed to the
    *     data plane
    */
-  void tell(Consumer<ByteBuffer> onReceive, Runnable onMove) {
+  void setCallbacks(Consumer<ByteBuffer> onReceive, Runnable onMove) {
     receiver = onReceive;
     moved = onMove;
   }
@@ -136,18 +136,18 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     }
     int probes = in.getLocalPort();
     Ip address = wanted;
-    Ip own = behind(address);
-    if (!told || !own.equals(local) || !address.equals(advertised)) {
+    Ip own = localAddressFor(address);
+    if (!planeInformed || !own.equals(local) || !address.equals(advertised)) {
       // Warns that the host lacks the advertised address, but only on the first check or after that
       // address has changed. Otherwise the host has merely lost an address that it had before.
-      if (!own.equals(address) && !(told && address.equals(advertised))) {
+      if (!own.equals(address) && !(planeInformed && address.equals(advertised))) {
         LOG.warn(
             "this host does not have the advertised address {}; other nodes can reach it only if"
                 + " NAT forwards that address to {}",
             address,
             own);
       }
-      told = true;
+      planeInformed = true;
       local = own;
       advertised = address;
       plane.useDataPath(own, address, probes);
@@ -170,7 +170,7 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
    * two differ if the host is behind NAT. In that case, the local address that was chosen earlier
    * for this advertised address is kept while the host still has it.
    */
-  private Ip behind(Ip address) {
+  private Ip localAddressFor(Ip address) {
     if (has(address)) {
       return address;
     }

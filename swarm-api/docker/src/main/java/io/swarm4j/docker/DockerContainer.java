@@ -60,7 +60,7 @@ final class DockerContainer extends SteppedContainer {
   private final @Nullable TaskContext context;
   private final CompletableFuture<Optional<String>> readable = new CompletableFuture<>();
   private final AtomicBoolean ended = new AtomicBoolean();
-  private final AtomicInteger looksAsked = new AtomicInteger();
+  private final AtomicInteger pendingInspections = new AtomicInteger();
   private final EngineHealth health = new EngineHealth();
   private final ContainerProbes probes;
   private final LastUsage lastUsage = new LastUsage();
@@ -97,8 +97,8 @@ final class DockerContainer extends SteppedContainer {
           return ended.get()
               ? CompletableFuture.completedFuture(false)
               : runtime
-                  .looks()
-                  .insist(
+                  .inspections()
+                  .getRetryingServerErrors(
                       "the inspection of container " + containerName(),
                       () -> EngineContainers.runs(runtime.onEngine().inspect(knownId())),
                       () -> !ended.get());
@@ -143,7 +143,7 @@ final class DockerContainer extends SteppedContainer {
     }
   }
 
-  private TaskContext fresh() {
+  private TaskContext requireContext() {
     return Objects.requireNonNull(
         context, "an adopted container has no task context and cannot be prepared or started");
   }
@@ -166,7 +166,7 @@ final class DockerContainer extends SteppedContainer {
         .work()
         .<Void>call(
             () -> {
-              prepareNow(fresh());
+              prepareNow(requireContext());
               return null;
             });
   }
@@ -236,13 +236,13 @@ final class DockerContainer extends SteppedContainer {
       // has started.
       readable.complete(Optional.of(found.getId()));
     } catch (RuntimeException failure) {
-      runtime.startFailures().failed(fresh().task().serviceId(), failure);
+      runtime.startFailures().failed(requireContext().task().serviceId(), failure);
       throw runtime.ends().startFailed(failure, image);
     }
     runtime.startFailures().reset();
     Integer pid = found.getState().getPid();
     if (pid != null && pid > 0) {
-      TaskContext task = fresh();
+      TaskContext task = requireContext();
       if (NetworkLookup.ofNode(task.task(), task.service())
           // Skips a predefined network such as "host", which belongs to the node and must never be
           // reconfigured.
@@ -250,10 +250,10 @@ final class DockerContainer extends SteppedContainer {
         runtime.networking().started(task, pid);
       }
     }
-    if (fresh().service().mode().isJob()) {
+    if (requireContext().service().mode().isJob()) {
       LastUsage.follow(this, loop(), () -> !ended.get());
     }
-    return status(found, fresh().service().task().container().exposedPorts());
+    return status(found, requireContext().service().task().container().exposedPorts());
   }
 
   /**
@@ -269,7 +269,7 @@ final class DockerContainer extends SteppedContainer {
         EngineFailures.text(refusal));
     runtime.forget(knownId());
     startTried = false;
-    prepareNow(fresh()); // Also removes any leftover container of that name.
+    prepareNow(requireContext()); // Also removes any leftover container of that name.
   }
 
   /**
@@ -301,7 +301,7 @@ final class DockerContainer extends SteppedContainer {
   private InspectContainerResponse inspected() throws InterruptedException {
     return runtime
         .retrying()
-        .insist(() -> runtime.onEngine().inspect(knownId()), () -> !ended.get());
+        .getRetryingServerErrors(() -> runtime.onEngine().inspect(knownId()), () -> !ended.get());
   }
 
   private ContainerStatus status(InspectContainerResponse found, List<Integer> declared) {
@@ -361,7 +361,7 @@ final class DockerContainer extends SteppedContainer {
   private void send(String signal) {
     runtime
         .signals()
-        .insist(
+        .getRetryingServerErrors(
             "the delivery of " + signal + " to " + containerName(),
             () -> {
               // Record the usage first, because the kernel discards it when the container exits.
@@ -428,8 +428,8 @@ final class DockerContainer extends SteppedContainer {
   private CompletionStage<Optional<String>> onEngine() {
     return id == null && creating
         ? runtime
-            .looks()
-            .insist(
+            .inspections()
+            .getRetryingServerErrors(
                 "the search for container " + containerName(),
                 () -> runtime.onEngine().find(task()),
                 () -> true)
@@ -467,7 +467,7 @@ final class DockerContainer extends SteppedContainer {
    * arrive during an inspection are combined into one further inspection.
    */
   void poll() {
-    if (looksAsked.getAndIncrement() == 0) {
+    if (pendingInspections.getAndIncrement() == 0) {
       checkOnce();
     }
   }
@@ -477,11 +477,11 @@ final class DockerContainer extends SteppedContainer {
    * meantime.
    */
   private void checkOnce() {
-    int asked = looksAsked.get();
+    int asked = pendingInspections.get();
     String sought = id;
     runtime
-        .looks()
-        .insist(
+        .inspections()
+        .getRetryingServerErrors(
             "the inspection of container " + containerName(), this::checkNow, () -> !ended.get())
         .whenComplete(
             (found, failure) -> {
@@ -491,7 +491,7 @@ final class DockerContainer extends SteppedContainer {
               } else if (failure != null) {
                 LOG.debug("the container of task={} could not be inspected", name, failure);
               }
-              if (looksAsked.addAndGet(-asked) > 0) {
+              if (pendingInspections.addAndGet(-asked) > 0) {
                 checkOnce();
               }
             });

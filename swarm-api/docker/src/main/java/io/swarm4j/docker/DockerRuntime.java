@@ -83,7 +83,7 @@ public final class DockerRuntime implements Runtime {
   private final ContainerNetworking networking;
   private final TaskCleanup cleanup;
   private final EngineContainers onEngine;
-  private final ContainerEnds ends;
+  private final ContainerExits ends;
   private final AdmissionPolicy admission;
   private final Map<String, HealthCallback> callbacks;
   private final EngineDescription description;
@@ -93,7 +93,7 @@ public final class DockerRuntime implements Runtime {
   private final EngineWatch watch;
   private final RetryingCalls retrying;
   private final BackoffRetryQueue signals;
-  private final BackoffRetryQueue looks;
+  private final BackoffRetryQueue inspections;
   private final BackoffRetryQueue removalCalls;
   private final ContainerRemovals removals;
   private final Map<String, DockerContainer> byId = new ConcurrentHashMap<>();
@@ -137,7 +137,7 @@ public final class DockerRuntime implements Runtime {
             () -> logDriver(rotation),
             builder.socket);
     this.callbacks = Map.copyOf(builder.callbacks);
-    this.ends = new ContainerEnds(onEngine, images, () -> description.latest().platform());
+    this.ends = new ContainerExits(onEngine, images, () -> description.latest().platform());
     this.loop = builder.time.newLoop("swarm-docker-runtime");
     this.work = new BlockingWork(builder.time, "swarm-docker-work", loop);
     // With kernel networking, watch all containers instead of only those with this runtime's
@@ -146,9 +146,9 @@ public final class DockerRuntime implements Runtime {
     Map<String, String> watched = kernel() == null ? ContainerLabels.of(owner) : Map.of();
     this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
     this.retrying = new RetryingCalls(watch, builder.time.newChance());
-    this.signals = insistent(builder);
-    this.looks = insistent(builder);
-    this.removalCalls = insistent(builder);
+    this.signals = newRetryQueue(builder);
+    this.inspections = newRetryQueue(builder);
+    this.removalCalls = newRetryQueue(builder);
     this.removals = new ContainerRemovals(this::removeOnEngine, loop, builder.time.newChance());
     watch.start();
   }
@@ -165,7 +165,7 @@ public final class DockerRuntime implements Runtime {
     return Objects.requireNonNullElse(rotation, LogRotation.DEFAULT).driver(engine.isPodman());
   }
 
-  private BackoffRetryQueue insistent(Builder builder) {
+  private BackoffRetryQueue newRetryQueue(Builder builder) {
     return new BackoffRetryQueue(
         MAX_CALLS,
         builder.signsOfLife.multipliedBy(2),
@@ -234,7 +234,10 @@ public final class DockerRuntime implements Runtime {
   public NodeDescription describe() {
     String trouble =
         Stream.of(
-                signals.trouble(), looks.trouble(), removalCalls.trouble(), startFailures.trouble())
+                signals.trouble(),
+                inspections.trouble(),
+                removalCalls.trouble(),
+                startFailures.trouble())
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining("; "));
     return description.latest().withStuckRemovals(removals.stuck()).withTrouble(trouble);
@@ -243,7 +246,7 @@ public final class DockerRuntime implements Runtime {
   @Override
   public Optional<String> outage() {
     Optional<String> unreachable = watch.outage();
-    String trouble = unreachable.isEmpty() && recovering ? looks.trouble() : "";
+    String trouble = unreachable.isEmpty() && recovering ? inspections.trouble() : "";
     return trouble.isEmpty() ? unreachable : Optional.of(trouble);
   }
 
@@ -301,10 +304,10 @@ public final class DockerRuntime implements Runtime {
   public CompletionStage<List<Container>> recover() {
     Adoption adoption = new Adoption(this);
     recovering = true;
-    return looks
-        .insist(
+    return inspections
+        .getRetryingServerErrors(
             "the search for containers from a previous run of this node",
-            adoption::carryOut,
+            adoption::scanContainers,
             () -> true)
         .whenComplete((done, failure) -> recovering = false)
         .thenCompose(Adoption::result);
@@ -330,11 +333,11 @@ public final class DockerRuntime implements Runtime {
         TaskId task = GuestLabels.task(actor.getAttributes());
         GuestContainer guest = task == null ? null : guests.get(task);
         if (guest != null) {
-          guest.heard(action);
+          guest.onEngineEvent(action);
         }
         guests.values().stream()
             .filter(each -> each.wasAddedTo(id))
-            .forEach(each -> each.heard(action));
+            .forEach(each -> each.onEngineEvent(action));
         return;
       }
       switch (action) {
@@ -367,9 +370,9 @@ public final class DockerRuntime implements Runtime {
     }
 
     @Override
-    public void cameIntoReach() {
+    public void becameReachable() {
       Optional.ofNullable(kernel()).ifPresent(KernelNetworking::networksChanged);
-      Stream.of(signals, looks, removalCalls).forEach(BackoffRetryQueue::tryNow);
+      Stream.of(signals, inspections, removalCalls).forEach(BackoffRetryQueue::tryNow);
       removals.tryNow();
       byId.values().forEach(DockerContainer::poll);
       guests.values().forEach(GuestContainer::poll);
@@ -398,8 +401,8 @@ public final class DockerRuntime implements Runtime {
     return signals;
   }
 
-  BackoffRetryQueue looks() {
-    return looks;
+  BackoffRetryQueue inspections() {
+    return inspections;
   }
 
   private CompletionStage<?> removeOnEngine(String id) {
@@ -426,7 +429,7 @@ public final class DockerRuntime implements Runtime {
     return onEngine;
   }
 
-  ContainerEnds ends() {
+  ContainerExits ends() {
     return ends;
   }
 

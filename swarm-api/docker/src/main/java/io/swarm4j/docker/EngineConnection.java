@@ -166,8 +166,8 @@ final class EngineConnection implements AutoCloseable {
    * Returns whether the engine supports at least the given API version. That version may be newer
    * than the version that requests use.
    */
-  boolean speaks(int major, int minor) {
-    return versions.speaks(major, minor);
+  boolean supportsApi(int major, int minor) {
+    return versions.supportsApi(major, minor);
   }
 
   /** Returns the API version that is used in request paths, such as {@code v1.41}. */

@@ -157,7 +157,7 @@ final class EngineContainers {
     // Puts all networks into the create request if the engine supports that (API 1.44 and later),
     // and otherwise only the first. Newer engines ignore the requested MAC address for a network
     // that is connected after the creation.
-    int atOnce = engine.speaks(1, 44) ? networks.endpoints().size() : 1;
+    int atOnce = engine.supportsApi(1, 44) ? networks.endpoints().size() : 1;
     Map<String, ContainerNetwork> places = new LinkedHashMap<>();
     networks.endpoints().stream()
         .limit(atOnce)
@@ -309,7 +309,7 @@ final class EngineContainers {
 
   /** Returns the last five lines of a container's log, with stdout and stderr interleaved. */
   @SuppressWarnings("JdkObsolete") // Another thread appends to the buffer.
-  String lastWords(String id) throws InterruptedException {
+  String logTail(String id) throws InterruptedException {
     StringBuffer words = new StringBuffer();
     EngineStream<Frame> reading =
         new EngineStream<>() {

@@ -61,7 +61,7 @@ final class EngineFailures {
    * Returns whether the engine reported an internal error (HTTP 5xx), after which a retry may
    * succeed.
    */
-  static boolean isEnginesOwn(Throwable failure) {
+  static boolean isServerError(Throwable failure) {
     return failure instanceof DockerException refused && refused.getHttpStatus() >= 500;
   }
 
@@ -69,16 +69,16 @@ final class EngineFailures {
    * Returns whether the failure may be temporary, because the engine was unreachable or reported an
    * internal error.
    */
-  static boolean mayPass(Throwable failure) {
-    return isOutage(failure) || isEnginesOwn(failure);
+  static boolean isRetryable(Throwable failure) {
+    return isOutage(failure) || isServerError(failure);
   }
 
   /**
    * Returns whether the engine reported an internal error that may be temporary. Status 501 (Not
    * Implemented) does not count, because that error is permanent.
    */
-  static boolean isPassing(Throwable failure) {
-    return isEnginesOwn(failure) && ((DockerException) failure).getHttpStatus() != NOT_IMPLEMENTED;
+  static boolean isTransientServerError(Throwable failure) {
+    return isServerError(failure) && ((DockerException) failure).getHttpStatus() != NOT_IMPLEMENTED;
   }
 
   static boolean isNotFound(Throwable failure) {

@@ -49,7 +49,7 @@ final class EngineNetworks {
    */
   boolean provide(String name, Overlay overlay, int mtu) {
     Map<String, String> options = options(overlay, mtu);
-    boolean missing = !isThere(name, overlay, options);
+    boolean missing = !existsAndIsUsable(name, overlay, options);
     if (missing && engine.isPodman()) {
       createOnPodman(name, overlay, mtu);
     } else if (missing) {
@@ -62,7 +62,7 @@ final class EngineNetworks {
    * Returns the names of the swarm's networks on the engine that have no container, not even a
    * stopped one.
    */
-  Set<String> empty() {
+  Set<String> networksWithoutContainers() {
     Set<String> names = new TreeSet<>();
     engine
         .calls()
@@ -179,7 +179,7 @@ final class EngineNetworks {
     options.put("com.docker.network.bridge.name", overlay.bridge());
     options.put("com.docker.network.bridge.enable_ip_masquerade", "false");
     options.put("com.docker.network.driver.mtu", Integer.toString(mtu));
-    if (engine.speaks(1, 48)) {
+    if (engine.supportsApi(1, 48)) {
       options.put("com.docker.network.bridge.gateway_mode_ipv4", "nat-unprotected");
       options.put("com.docker.network.bridge.gateway_mode_ipv6", "nat-unprotected");
     }
@@ -200,7 +200,7 @@ final class EngineNetworks {
    * addresses, or has the options for an older engine. If only the options differ and the network
    * cannot be removed, it counts as usable and a warning is logged.
    */
-  private boolean isThere(String name, Overlay overlay, Map<String, String> options) {
+  private boolean existsAndIsUsable(String name, Overlay overlay, Map<String, String> options) {
     try {
       Network present = engine.calls().inspectNetworkCmd().withNetworkId(name).exec();
       if (!hasGateways(present, overlay)) {

@@ -44,7 +44,7 @@ final class EngineWatch implements AutoCloseable {
 
   private final EngineConnection engine;
   private final Map<String, String> labels;
-  private final Duration signsOfLife;
+  private final Duration pingInterval;
   private final Loop loop;
   private final BlockingWork work;
   private final Listener listener;
@@ -81,7 +81,7 @@ final class EngineWatch implements AutoCloseable {
      *
      * @throws RuntimeException if the engine is unreachable again
      */
-    void cameIntoReach();
+    void becameReachable();
   }
 
   /**
@@ -89,18 +89,18 @@ final class EngineWatch implements AutoCloseable {
    *
    * @param labels the labels that a container must have for its events to be delivered. An empty
    *     map selects all containers
-   * @param signsOfLife the interval between pings, which is also the timeout of a ping
+   * @param pingInterval the interval between pings, which is also the timeout of a ping
    */
   EngineWatch(
       EngineConnection engine,
       Map<String, String> labels,
-      Duration signsOfLife,
+      Duration pingInterval,
       Loop loop,
       BlockingWork work,
       Listener listener) {
     this.engine = engine;
     this.labels = labels;
-    this.signsOfLife = signsOfLife;
+    this.pingInterval = pingInterval;
     this.loop = loop;
     this.work = work;
     this.listener = listener;
@@ -125,7 +125,7 @@ final class EngineWatch implements AutoCloseable {
   }
 
   /** Blocks until the engine is reachable, the time limit has passed, or this watch is closed. */
-  void awaitReach(Duration limit) throws InterruptedException {
+  void awaitReachable(Duration limit) throws InterruptedException {
     lock.lock();
     try {
       long left = limit.toNanos();
@@ -204,7 +204,7 @@ final class EngineWatch implements AutoCloseable {
         close();
         return;
       }
-      work.execute(EngineWatch.this::inReach);
+      work.execute(EngineWatch.this::markReachable);
     }
 
     @Override
@@ -228,7 +228,7 @@ final class EngineWatch implements AutoCloseable {
     void ended(@Nullable Throwable cause) {
       forget(this);
       if (!isClosed()) {
-        outOfReach(
+        markUnreachable(
             cause == null ? "the engine closed its event stream" : EngineFailures.text(cause));
         reconnectLater();
       }
@@ -246,7 +246,7 @@ final class EngineWatch implements AutoCloseable {
     }
   }
 
-  private void inReach() {
+  private void markReachable() {
     try {
       engine.ping();
       listener.connected();
@@ -260,10 +260,10 @@ final class EngineWatch implements AutoCloseable {
       } finally {
         lock.unlock();
       }
-      listener.cameIntoReach();
+      listener.becameReachable();
       resetBackoff();
     } catch (RuntimeException failure) {
-      outOfReach(EngineFailures.text(failure));
+      markUnreachable(EngineFailures.text(failure));
       lock.lock();
       try {
         Events broken = stream;
@@ -288,7 +288,7 @@ final class EngineWatch implements AutoCloseable {
     }
   }
 
-  private void outOfReach(String why) {
+  private void markUnreachable(String why) {
     lock.lock();
     try {
       if (outage == null && !closed) {
@@ -314,7 +314,7 @@ final class EngineWatch implements AutoCloseable {
 
   private void planPing() {
     if (!isClosed()) {
-      loop.schedule(signsOfLife, this::ping);
+      loop.schedule(pingInterval, this::ping);
     }
   }
 
@@ -325,18 +325,18 @@ final class EngineWatch implements AutoCloseable {
   private void ping() {
     Callbacks.thenAccept(
         work.callWithin(
-                signsOfLife,
+                pingInterval,
                 () -> {
                   engine.ping();
                   return "";
                 },
-                () -> "no answer within " + signsOfLife.toMillis() / 1000.0 + " s")
+                () -> "no answer within " + pingInterval.toMillis() / 1000.0 + " s")
             .handle((late, failure) -> failure == null ? late : EngineFailures.text(failure)),
         trouble -> {
           if (!trouble.isEmpty()) {
-            outOfReach(trouble);
+            markUnreachable(trouble);
           } else if (outage().isPresent() && hasStream()) {
-            work.execute(this::inReach);
+            work.execute(this::markReachable);
           }
           loop.execute(this::planPing);
         });

@@ -187,7 +187,7 @@ final class GuestContainer implements Container {
    * concerns either the standalone container that this object tracks, or another container that was
    * created with the same labels.
    */
-  void heard(String action) {
+  void onEngineEvent(String action) {
     if (added && action.equals("die")) {
       // Starts searching for the container's next process now, because the container may restart.
       // Its DNS queries must be redirected before its program runs, and newer Docker Engines report
@@ -412,8 +412,8 @@ final class GuestContainer implements Container {
     byte[] request = streams.stdin().readAllBytes();
     byte[] answer =
         switch (command.get(0)) {
-          case Guests.CONNECT -> told(connect(command.get(1), JSON.readTree(request)));
-          case Guests.DISCONNECT -> told(disconnect());
+          case Guests.CONNECT -> toJson(connect(command.get(1), JSON.readTree(request)));
+          case Guests.DISCONNECT -> toJson(disconnect());
           default ->
               new GuestRequest(request)
                   .on(prepared(), Objects.requireNonNull(context), runtime.labels(this));
@@ -473,7 +473,7 @@ final class GuestContainer implements Container {
     return new Answer(status, JSON.createObjectNode().put("message", message));
   }
 
-  private static byte[] told(Answer answer) throws IOException {
+  private static byte[] toJson(Answer answer) throws IOException {
     return JSON.writeValueAsBytes(
         JSON.createObjectNode()
             .put("status", answer.status())

@@ -60,7 +60,7 @@ final class GuestEndpoints {
 
   private List<TaskId> tasksOf(String container) {
     try {
-      return places(engine.calls().inspectContainerCmd(container).exec()).values().stream()
+      return endpointTasks(engine.calls().inspectContainerCmd(container).exec()).values().stream()
           .flatMap(Optional::stream)
           .toList();
     } catch (NotFoundException removedMeanwhile) {
@@ -74,7 +74,7 @@ final class GuestEndpoints {
    * the placeholder task that represents this connection in the swarm. If the container was created
    * with the network, the value is empty.
    */
-  private static Map<String, Optional<TaskId>> places(InspectContainerResponse container) {
+  private static Map<String, Optional<TaskId>> endpointTasks(InspectContainerResponse container) {
     // Read the raw JSON, because docker-java drops the driver options.
     JsonNode told = JSON.valueToTree(container.getRawValues());
     Map<String, Optional<TaskId>> places = new TreeMap<>();
@@ -96,7 +96,7 @@ final class GuestEndpoints {
    *     initial networks
    */
   static Set<String> networks(InspectContainerResponse container, @Nullable TaskId added) {
-    Map<String, Optional<TaskId>> places = places(container);
+    Map<String, Optional<TaskId>> places = endpointTasks(container);
     places.values().removeIf(task -> !task.equals(Optional.ofNullable(added)));
     return places.keySet();
   }
@@ -115,7 +115,7 @@ final class GuestEndpoints {
   Answer connect(String container, NetworkEndpoint place, JsonNode asked, TaskId task) {
     ObjectNode config = GuestRequest.in(place, asked);
     config.withObjectProperty(OPTIONS).put(GuestServices.LABEL, task.toString());
-    if (engine.speaks(1, 48) && config.path("GwPriority").asInt() == 0) {
+    if (engine.supportsApi(1, 48) && config.path("GwPriority").asInt() == 0) {
       // Keep the container's default gateway, so that its open connections survive.
       config.put("GwPriority", -1);
     }

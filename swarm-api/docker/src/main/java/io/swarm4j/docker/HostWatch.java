@@ -64,7 +64,9 @@ final class HostWatch implements AutoCloseable {
     loop.execute(enter);
     nft = KernelMonitor.ofRules(host, time, name, loop);
     ip = KernelMonitor.ofRoutes(host, time, name, loop);
-    rules = new HostCheckTimer(loop, () -> RULES_PERIOD, this::hearsOfRules, this::restoreRules);
+    rules =
+        new HostCheckTimer(
+            loop, () -> RULES_PERIOD, this::isNotifiedOfRuleChanges, this::restoreRules);
     routes =
         new HostCheckTimer(
             loop,
@@ -97,7 +99,7 @@ final class HostWatch implements AutoCloseable {
     routes.changed();
   }
 
-  private boolean hearsOfRules() {
+  private boolean isNotifiedOfRuleChanges() {
     return nft.isListening() && ip.isListening() && !usesLegacyIptables();
   }
 

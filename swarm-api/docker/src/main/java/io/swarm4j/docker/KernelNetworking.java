@@ -288,7 +288,7 @@ final class KernelNetworking implements ContainerNetworking {
    * are the swarm's networks to which no container is attached. This method blocks.
    */
   synchronized void removeAbandoned() {
-    unused.addAll(networks.empty());
+    unused.addAll(networks.networksWithoutContainers());
     removeUnused();
   }
 

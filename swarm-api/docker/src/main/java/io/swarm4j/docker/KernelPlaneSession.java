@@ -189,9 +189,9 @@ final class KernelPlaneSession {
             .build();
     names = new KernelNameSockets(server, loop);
     probes = new DataPathProbes(id, states, path, loop);
-    path.tell(probes()::receive, made::refresh);
+    path.setCallbacks(probes()::receive, made::refresh);
     loop.execute(() -> follow(id, made, start, states, feed));
-    loop.schedule(WEAR_CHECK, this::watchForWear);
+    loop.schedule(WEAR_CHECK, this::renewIpsecAssociations);
     node.complete(made);
   }
 
@@ -199,7 +199,7 @@ final class KernelPlaneSession {
     return Objects.requireNonNull(names, "the node's data plane has not been started yet");
   }
 
-  private void watchForWear() {
+  private void renewIpsecAssociations() {
     plane
         .renewWornAssociations()
         .whenComplete(
@@ -214,7 +214,7 @@ final class KernelPlaneSession {
                         + " packets",
                     renewed);
               }
-              loop.schedule(WEAR_CHECK, this::watchForWear);
+              loop.schedule(WEAR_CHECK, this::renewIpsecAssociations);
             });
   }
 

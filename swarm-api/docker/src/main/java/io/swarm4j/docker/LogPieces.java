@@ -29,7 +29,7 @@ final class LogPieces {
   private final ByteArrayOutputStream piece = new ByteArrayOutputStream();
   private Instant at = Instant.EPOCH;
   private boolean timed;
-  private boolean goesOn;
+  private boolean lineContinues;
 
   /**
    * Creates an assembler that is positioned at the start of a line.
@@ -66,7 +66,7 @@ final class LogPieces {
     timed = true;
     try {
       Instant read = Instant.parse(new String(text, StandardCharsets.US_ASCII));
-      at = goesOn ? at : read;
+      at = lineContinues ? at : read;
       return true;
     } catch (DateTimeParseException none) {
       piece.writeBytes(text);
@@ -96,11 +96,11 @@ final class LogPieces {
     piece.reset();
     timed = false;
     Matcher next = TIME.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
-    boolean unmarked = goesOn && next.find();
+    boolean unmarked = lineContinues && next.find();
     int end = unmarked ? next.start() : bytes.length;
     splitter.write(bytes, 0, end);
-    goesOn = !endsLine && !unmarked;
-    if (!goesOn) {
+    lineContinues = !endsLine && !unmarked;
+    if (!lineContinues) {
       splitter.write('\n');
     }
     if (unmarked) {
@@ -118,7 +118,7 @@ final class LogPieces {
    * the line is complete.
    */
   boolean mayBeAtLineEnd() {
-    return goesOn && timed;
+    return lineContinues && timed;
   }
 
   /** Delivers the incomplete line, if there is one, because no terminator will follow. */
@@ -130,6 +130,6 @@ final class LogPieces {
       endPiece(true);
     }
     splitter.close();
-    goesOn = false;
+    lineContinues = false;
   }
 }

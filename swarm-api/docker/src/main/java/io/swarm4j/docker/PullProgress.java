@@ -27,13 +27,13 @@ final class PullProgress extends EngineStream<PullResponseItem> {
   private final Consumer<Reason> progress;
   private final Map<String, ProgressDetail> layers = new TreeMap<>();
   private Instant next = Instant.MIN;
-  private volatile Instant lastHeard;
+  private volatile Instant lastMessageAt;
   private volatile boolean hasLayers;
   private volatile @Nullable String failure;
 
   PullProgress(String image, Time time, PullWatch watch, Consumer<Reason> progress) {
     this.watch = watch;
-    this.lastHeard = time.now();
+    this.lastMessageAt = time.now();
     this.image = image;
     this.time = time;
     this.progress = progress;
@@ -41,7 +41,7 @@ final class PullProgress extends EngineStream<PullResponseItem> {
 
   @Override
   public void onNext(PullResponseItem item) {
-    lastHeard = time.now();
+    lastMessageAt = time.now();
     if (item.isErrorIndicated()) {
       failure =
           item.getErrorDetail() == null ? item.getError() : item.getErrorDetail().getMessage();
@@ -80,8 +80,8 @@ final class PullProgress extends EngineStream<PullResponseItem> {
   }
 
   /** Returns the time of the engine's latest message about this pull. */
-  Instant lastHeard() {
-    return lastHeard;
+  Instant lastMessageAt() {
+    return lastMessageAt;
   }
 
   /** Returns whether the registry has already listed the image's layers. */

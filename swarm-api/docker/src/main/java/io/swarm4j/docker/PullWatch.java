@@ -49,7 +49,7 @@ final class PullWatch {
    */
   Optional<Duration> await(PullProgress pull) throws InterruptedException {
     while (!pull.await(forManifest.dividedBy(CHECKS_PER_LIMIT))) {
-      Instant heard = pull.lastHeard();
+      Instant heard = pull.lastMessageAt();
       boolean layers = pull.hasLayers();
       Duration limit = layers ? forLayers : forManifest;
       Instant since = layers && lastBytes.isAfter(heard) ? lastBytes : heard;

@@ -25,7 +25,7 @@ final class RetryingCalls {
    * The number of consecutive failures at which an internal error of the engine is logged as a
    * warning.
    */
-  private static final int NOTABLE = 4;
+  private static final int WARN_AFTER_FAILURES = 4;
 
   private final EngineWatch watch;
   private final Chance chance;
@@ -56,8 +56,9 @@ final class RetryingCalls {
    * call is retried while the engine is unreachable, and also when the engine reports an internal
    * error.
    */
-  <T> T insist(Supplier<T> call, BooleanSupplier wanted) throws InterruptedException {
-    return repeat(call, EngineFailures::mayPass, wanted);
+  <T> T getRetryingServerErrors(Supplier<T> call, BooleanSupplier wanted)
+      throws InterruptedException {
+    return repeat(call, EngineFailures::isRetryable, wanted);
   }
 
   private synchronized Duration jittered(Duration pause) {
@@ -83,7 +84,7 @@ final class RetryingCalls {
               "the task was stopped while the container engine was unreachable: "
                   + EngineFailures.text(failure));
         }
-        if (attempt == NOTABLE && EngineFailures.isEnginesOwn(failure)) {
+        if (attempt == WARN_AFTER_FAILURES && EngineFailures.isServerError(failure)) {
           LOG.warn(
               "a call to the container engine has failed repeatedly and is still being retried: {}",
               EngineFailures.text(failure));
@@ -92,7 +93,7 @@ final class RetryingCalls {
       }
       watch.pause(jittered(pause));
       pause = pause.compareTo(MAX_WAIT) < 0 ? pause.multipliedBy(2) : MAX_WAIT;
-      watch.awaitReach(MAX_WAIT);
+      watch.awaitReachable(MAX_WAIT);
     }
   }
 }

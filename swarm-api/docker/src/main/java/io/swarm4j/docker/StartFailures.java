@@ -21,7 +21,7 @@ final class StartFailures {
    */
   synchronized void failed(ServiceId service, Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (EngineFailures.isEnginesOwn(cause)) {
+      if (EngineFailures.isServerError(cause)) {
         count++;
         services.add(service);
         return;

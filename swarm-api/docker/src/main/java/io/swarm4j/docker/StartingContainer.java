@@ -22,10 +22,10 @@ final class StartingContainer {
    * How many times a new process is checked for membership in the container's cgroup. One check is
    * not enough, because a process may join the cgroup some time after its creation.
    */
-  private static final int LOOKS = 10;
+  private static final int MAX_CHECKS = 10;
 
   private final String id;
-  private final Map<String, Integer> looksLeft = new HashMap<>();
+  private final Map<String, Integer> checksLeft = new HashMap<>();
 
   /**
    * Creates an object that finds the processes of one container.
@@ -42,12 +42,12 @@ final class StartingContainer {
    * blocks.
    */
   List<Long> processes() {
-    int looks = looksLeft.isEmpty() ? 1 : LOOKS;
+    int looks = checksLeft.isEmpty() ? 1 : MAX_CHECKS;
     List<Long> found = new ArrayList<>();
     for (String name : Objects.requireNonNullElse(new File("/proc").list(), new String[0])) {
-      int left = looksLeft.getOrDefault(name, looks);
+      int left = checksLeft.getOrDefault(name, looks);
       if (left > 0 && Character.isDigit(name.charAt(0))) {
-        looksLeft.put(name, left - 1);
+        checksLeft.put(name, left - 1);
         if (belongs(name)) {
           found.add(0, Long.parseLong(name));
         }

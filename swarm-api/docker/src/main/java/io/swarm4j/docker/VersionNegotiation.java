@@ -81,7 +81,7 @@ final class VersionNegotiation {
    * Returns whether the engine supports at least the given API version. That version may be newer
    * than the version that requests use.
    */
-  boolean speaks(int major, int minor) {
+  boolean supportsApi(int major, int minor) {
     return theirNewest.isGreaterOrEqual(RemoteApiVersion.create(major, minor));
   }
 

@@ -31,7 +31,7 @@ class BackoffRetryQueueTest {
   private CompletableFuture<String> signal(String container) {
     CompletableFuture<String> answer =
         calls
-            .insist(
+            .getRetryingServerErrors(
                 "SIGTERM to " + container,
                 () -> {
                   attempts.add(time.now());

@@ -26,7 +26,7 @@ final class AttachmentReader {
           .refuse("priority", "networks have no order in a swarm; remove the key");
 
   /** The predefined networks of a node. Service names are not resolved on these networks. */
-  private static final Set<String> OF_THE_NODE = Set.of("host", "bridge", "none");
+  private static final Set<String> PREDEFINED_NETWORKS = Set.of("host", "bridge", "none");
 
   private final Definitions definitions;
 
@@ -62,12 +62,12 @@ final class AttachmentReader {
                   () ->
                       "add 'networks: {"
                           + Value.shorten(key)
-                          + (OF_THE_NODE.contains(key) ? ": {external: true}}'" : ": }'"));
+                          + (PREDEFINED_NETWORKS.contains(key) ? ": {external: true}}'" : ": }'"));
           Ip address = address(fields, mode);
           List<String> aliases = fields.texts("aliases");
           if (network != null) {
             Set<String> names = new LinkedHashSet<>(aliases);
-            if (!OF_THE_NODE.contains(network.name())) {
+            if (!PREDEFINED_NETWORKS.contains(network.name())) {
               names.add(shortName);
             }
             attachments.add(

@@ -88,7 +88,7 @@ final class ComposeFields {
                   remedy == null ? Code.INVALID : Code.UNSUPPORTED,
                   section.under(key),
                   key,
-                  remedy == null ? "unknown key" + meant(key) : remedy));
+                  remedy == null ? "unknown key" + suggestionFor(key) : remedy));
     }
   }
 
@@ -102,12 +102,12 @@ final class ComposeFields {
     Optional<String> meant =
         entry.anchored() || vocabulary.isReadElsewhere(key)
             ? Optional.empty()
-            : ExtensionKeys.meant(key);
+            : ExtensionKeys.suggestedPath(key);
     if (meant.isEmpty()) {
       return;
     }
     String advice = "; did you mean " + meant.get() + "?";
-    if (ExtensionKeys.means(key, ExtensionReader.HOLD)
+    if (ExtensionKeys.resembles(key, ExtensionReader.HOLD)
         && entry.value() instanceof Yaml.Mapping hold
         && hold.entries().keySet().stream().anyMatch(ExtensionReader.HOLD_KEYS::knows)) {
       section
@@ -126,10 +126,10 @@ final class ComposeFields {
     }
   }
 
-  private String meant(String key) {
+  private String suggestionFor(String key) {
     return vocabulary
         .nearest(key)
-        .or(() -> ExtensionKeys.meant(key))
+        .or(() -> ExtensionKeys.suggestedPath(key))
         .map(near -> "; did you mean " + near + "?")
         .orElse("; remove it, or begin it with x- to have it ignored");
   }

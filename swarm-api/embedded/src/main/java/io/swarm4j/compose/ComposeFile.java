@@ -81,7 +81,7 @@ public final class ComposeFile {
   }
 
   private static <T> T read(
-      List<Path> files, ComposeOptions options, BiFunction<Yaml, Reading, T> content) {
+      List<Path> files, ComposeOptions options, BiFunction<Yaml, ReadContext, T> content) {
     if (files.isEmpty()) {
       throw refuse("", "no compose file is given; name at least one");
     }
@@ -128,12 +128,12 @@ public final class ComposeFile {
       ComposeOptions options,
       Path directory,
       boolean dotEnv,
-      BiFunction<Yaml, Reading, T> content) {
+      BiFunction<Yaml, ReadContext, T> content) {
     List<Warning> warnings = new ArrayList<>();
     Files files = new Files(options.selfContained() ? null : directory);
     Map<String, String> variables =
         dotEnv && !options.selfContained() ? dotEnv(files, options, warnings) : Map.of();
-    Reading reading = new Reading(options, files, variables, List.copyOf(texts.keySet()));
+    ReadContext reading = new ReadContext(options, files, variables, List.copyOf(texts.keySet()));
     warnings.forEach(reading::warn);
     List<Yaml> documents = new ArrayList<>();
     texts.forEach((name, text) -> documents.add(YamlReader.read(name, text, reading::fault)));
@@ -151,8 +151,8 @@ public final class ComposeFile {
     return content.apply(whole, reading);
   }
 
-  private static Yaml merged(List<Yaml> documents, Reading reading) {
-    YamlMerge merge = new YamlMerge(reading::quietly, reading.isProject());
+  private static Yaml merged(List<Yaml> documents, ReadContext reading) {
+    YamlMerge merge = new YamlMerge(reading::interpolateQuietly, reading.isProject());
     Yaml root = documents.get(0);
     for (Yaml next : documents.subList(1, documents.size())) {
       if (root instanceof Yaml.Mapping) {
@@ -169,7 +169,7 @@ public final class ComposeFile {
    * compose file. Docker Compose reads such a file automatically, but only if no file is named
    * explicitly.
    */
-  private static void warnOfUnusedOverride(Set<String> files, Yaml root, Reading reading) {
+  private static void warnOfUnusedOverride(Set<String> files, Yaml root, ReadContext reading) {
     Matcher name = DEFAULT_NAME.matcher(files.iterator().next());
     if (files.size() > 1 || !name.matches()) {
       return;

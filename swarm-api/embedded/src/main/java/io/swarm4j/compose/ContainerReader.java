@@ -39,7 +39,7 @@ final class ContainerReader {
   }
 
   @Nullable ContainerSpec read(ComposeFields service) {
-    Reading reading = service.section().reading();
+    ReadContext reading = service.section().reading();
     List<Placed<Mount>> mounted = mounts.read(service);
     List<Placed<SecretReference>> secrets = grants.secrets(service);
     List<Placed<ConfigReference>> configs = grants.configs(service);

@@ -62,7 +62,7 @@ record Definition<T>(String name, boolean external, Mark mark, @Nullable T spec)
         }
       }
     }
-    Reading reading = fields.section().reading();
+    ReadContext reading = fields.section().reading();
     String prefixed = reading.options().stackName() + "_" + key;
     return new Naming(Optional.ofNullable(name).orElse(external ? key : prefixed), external);
   }

@@ -66,7 +66,7 @@ final class DeployReader {
           "none", RestartCondition.NONE,
           "on-failure", RestartCondition.ON_FAILURE,
           "any", RestartCondition.ANY);
-  private static final Map<String, RestartCondition> CONDITIONS_OF_ENGINES =
+  private static final Map<String, RestartCondition> RESTART_KEY_CONDITIONS =
       Map.of(
           "no", RestartCondition.NONE,
           "always", RestartCondition.ANY,
@@ -197,7 +197,7 @@ final class DeployReader {
     if (text == null) {
       return null;
     }
-    RestartCondition meant = CONDITIONS_OF_ENGINES.get(text);
+    RestartCondition meant = RESTART_KEY_CONDITIONS.get(text);
     if (meant == null || value.reading().strict()) {
       return value.oneOfIfAny(CONDITIONS);
     }

@@ -18,9 +18,9 @@ final class EnvironmentReader {
    * Its value holds the {@code environment} and {@code env_file} of the earlier files. The key
    * contains a line break, so that it cannot clash with a user's key.
    */
-  static final String BELOW = "x-\nbelow";
+  static final String EARLIER_FILES = "x-\nbelow";
 
-  static final List<String> KEYS = List.of("environment", FILES, BELOW);
+  static final List<String> KEYS = List.of("environment", FILES, EARLIER_FILES);
 
   private static final Vocabulary LONG_FILE = Vocabulary.of("path", "required", "format");
 
@@ -52,8 +52,9 @@ final class EnvironmentReader {
   static Variables read(ComposeFields service) {
     Variables variables = new Variables(new LinkedHashMap<>(), new TreeSet<>());
     Value section = service.section();
-    if (section.node() instanceof Yaml.Mapping mapping && mapping.entries().containsKey(BELOW)) {
-      Yaml below = mapping.entries().get(BELOW).value();
+    if (section.node() instanceof Yaml.Mapping mapping
+        && mapping.entries().containsKey(EARLIER_FILES)) {
+      Yaml below = mapping.entries().get(EARLIER_FILES).value();
       Value former = new Value(section.reading(), below, section.path());
       Variables earlier = read(ComposeFields.of(former, ServiceReader.KEYS));
       earlier.values().forEach(variables::set);
@@ -64,10 +65,10 @@ final class EnvironmentReader {
       for (Value file : files.listOrOne()) {
         Map<String, String> lines =
             file.reading().isProject()
-                ? ofProject(file, variables.values())
+                ? readComposeEnvFile(file, variables.values())
                 : file.parse(text -> lines(file.reading(), text));
         if (lines != null) {
-          file.reading().spend(file, lines.size() * Limits.PER_OBJECT);
+          file.reading().countGenerated(file, lines.size() * Limits.PER_OBJECT);
           lines.forEach(variables::set);
         }
       }
@@ -83,8 +84,9 @@ final class EnvironmentReader {
    * Reads one {@code env_file} entry as {@code docker compose} does: the file has the syntax of
    * {@code .env}, unless the entry sets {@code format: raw}. Returns null after recording an error.
    */
-  private static @Nullable Map<String, String> ofProject(Value item, Map<String, String> earlier) {
-    Reading reading = item.reading();
+  private static @Nullable Map<String, String> readComposeEnvFile(
+      Value item, Map<String, String> earlier) {
+    ReadContext reading = item.reading();
     ComposeFields fields =
         item.isMapping() ? ComposeFields.of(item, LONG_FILE) : ComposeFields.empty(item, LONG_FILE);
     if (item.isMapping() && fields.required("path", "write the path of the file") == null) {
@@ -111,7 +113,7 @@ final class EnvironmentReader {
             });
   }
 
-  private static Map<String, String> lines(Reading reading, String file) {
+  private static Map<String, String> lines(ReadContext reading, String file) {
     Path path = reading.files().resolve(file, reading.variables());
     return EnvFile.read(reading.files().text(path), reading.variables());
   }

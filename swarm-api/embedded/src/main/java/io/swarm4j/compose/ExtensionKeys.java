@@ -51,7 +51,7 @@ final class ExtensionKeys {
    * Returns whether {@code key} is equal to, or a likely misspelling of, the given extension key,
    * such as {@code x-hold}.
    */
-  static boolean means(String key, String extension) {
+  static boolean resembles(String key, String extension) {
     return nearest(key).filter(extension::equals).isPresent();
   }
 
@@ -59,7 +59,7 @@ final class ExtensionKeys {
    * Returns the full path of the Swarm4J extension key ({@code x-...}) of which an unknown compose
    * key is probably a misspelling.
    */
-  static Optional<String> meant(String key) {
+  static Optional<String> suggestedPath(String key) {
     return nearest(key).map(PATHS::get);
   }
 
@@ -68,11 +68,11 @@ final class ExtensionKeys {
     Map<String, String> extensions = new LinkedHashMap<>();
     for (String each : PATHS.keySet()) {
       if (isExtension(each)) {
-        extensions.put(Nearest.letters(each.substring(PREFIX.length())), each);
+        extensions.put(Nearest.normalize(each.substring(PREFIX.length())), each);
       }
     }
     return Optional.of(bare)
         .filter(PATHS::containsKey)
-        .or(() -> Nearest.of(Nearest.letters(bare), extensions.keySet()).map(extensions::get));
+        .or(() -> Nearest.of(Nearest.normalize(bare), extensions.keySet()).map(extensions::get));
   }
 }

@@ -56,7 +56,7 @@ final class MountReader {
    * Mount options that container engines or the {@code mount} command accept, but that the Engine
    * API cannot express for a service. They are dropped with a warning.
    */
-  private static final Set<String> OF_ENGINES =
+  private static final Set<String> ENGINE_ONLY_OPTIONS =
       Set.of(
           "exec",
           "noexec",
@@ -155,7 +155,7 @@ final class MountReader {
 
   private static void options(Value item, String options, MountBuilder builder) {
     for (String written : options.split(",", -1)) {
-      boolean known = WITHOUT_EFFECT.contains(written) || OF_ENGINES.contains(written);
+      boolean known = WITHOUT_EFFECT.contains(written) || ENGINE_ONLY_OPTIONS.contains(written);
       String option = known ? written : written.toLowerCase(Locale.ROOT);
       if (PROPAGATIONS.contains(option)) {
         builder.propagation(option);
@@ -165,7 +165,7 @@ final class MountReader {
         builder.noCopy(true);
       } else if (WITHOUT_EFFECT.contains(option)) {
         item.warn("mount option '" + option + "' has no effect in a swarm");
-      } else if (OF_ENGINES.contains(option)) {
+      } else if (ENGINE_ONLY_OPTIONS.contains(option)) {
         item.drop(
             Code.INVALID,
             option,
@@ -186,7 +186,7 @@ final class MountReader {
       builder.source(source);
       return;
     }
-    Reading reading = item.reading();
+    ReadContext reading = item.reading();
     try {
       Path path = reading.files().resolve(source, reading.variables());
       builder.source(path.toString());

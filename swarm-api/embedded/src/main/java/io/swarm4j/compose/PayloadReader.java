@@ -85,7 +85,7 @@ final class PayloadReader {
   }
 
   private static @Nullable Payload payload(Value source, String key) {
-    Reading reading = source.reading();
+    ReadContext reading = source.reading();
     return switch (key) {
       case "file" ->
           source.parse(

@@ -60,7 +60,7 @@ final class PortReader {
       } else {
         List<PortSpec> several = item.parse(PortReader::shortForm);
         if (several != null) {
-          item.reading().spend(item, several.size() * Limits.PER_OBJECT);
+          item.reading().countGenerated(item, several.size() * Limits.PER_OBJECT);
           several.forEach(port -> ports.add(new Placed<>(port, item)));
         }
       }
@@ -107,7 +107,7 @@ final class PortReader {
       if (several == null) {
         continue;
       }
-      item.reading().spend(item, several.size() * Limits.PER_OBJECT);
+      item.reading().countGenerated(item, several.size() * Limits.PER_OBJECT);
       for (PortSpec port : several) {
         if (port.protocol() == Protocol.TCP) {
           ports.add(port.target());

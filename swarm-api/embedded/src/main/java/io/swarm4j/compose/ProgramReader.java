@@ -30,7 +30,7 @@ final class ProgramReader {
    *
    * @throws ComposeException if the file has errors
    */
-  static Map<String, Program> read(Yaml root, Reading reading) {
+  static Map<String, Program> read(Yaml root, ReadContext reading) {
     Map<String, Program> programs = new LinkedHashMap<>();
     Value services = new Value(reading, root, "").mapping().get("services");
     for (Value service : services == null ? List.<Value>of() : services.mapping().values()) {
@@ -95,7 +95,7 @@ final class ProgramReader {
     if (kind.equals("command")) {
       String[] words = words(value);
       if (words.length > 0 && words[0].matches("[^/$][^$]*/[^$]*")) {
-        words[0] = besideTheFile(value, words[0]);
+        words[0] = resolveCommand(value, words[0]);
       }
       return build(value, () -> Program.command(words));
     } else if (kind.equals("jar")) {
@@ -111,7 +111,7 @@ final class ProgramReader {
    * Swarm4J 0.3.0, the path stays relative to the working directory if the command exists only
    * there.
    */
-  private static String besideTheFile(Value at, String command) {
+  private static String resolveCommand(Value at, String command) {
     try {
       Path beside = at.reading().files().resolve(command, at.reading().variables());
       return beside.toFile().exists() || !Path.of(command).toFile().exists()
@@ -149,7 +149,7 @@ final class ProgramReader {
   }
 
   private static @Nullable Path path(Value value) {
-    Reading reading = value.reading();
+    ReadContext reading = value.reading();
     return value.parse(text -> reading.files().resolve(text, reading.variables()));
   }
 

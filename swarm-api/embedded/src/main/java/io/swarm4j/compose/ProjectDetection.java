@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class ProjectDetection {
   private static final Pattern COMPOSE_NAME =
       Pattern.compile("(.*[/\\\\])?(docker-)?compose([.-][^/\\\\]*)?\\.ya?ml");
-  private static final Pattern OF_SWARMS =
+  private static final Pattern SWARM_ONLY_KEYS =
       Pattern.compile("placement|update_config|rollback_config|endpoint_mode|x-.*");
 
   private ProjectDetection() {}
@@ -49,7 +49,7 @@ final class ProjectDetection {
   private static boolean needsSwarm(Yaml service) {
     return Tree.text(service, "deploy", "mode").matches("global.*|.*-job")
         || Tree.entries(Tree.get(service, "deploy")).keySet().stream()
-            .anyMatch(OF_SWARMS.asMatchPredicate());
+            .anyMatch(SWARM_ONLY_KEYS.asMatchPredicate());
   }
 
   private static boolean suggestsCompose(Yaml service, Yaml root) {

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class ProjectImports {
   private static final int MAX_DEPTH = 16;
 
-  private final Reading reading;
+  private final ReadContext reading;
   private final YamlMerge merge;
 
-  ProjectImports(Reading reading) {
+  ProjectImports(ReadContext reading) {
     this.reading = reading;
-    this.merge = new YamlMerge(reading::quietly, true);
+    this.merge = new YamlMerge(reading::interpolateQuietly, true);
   }
 
   /**
@@ -125,7 +125,7 @@ final class ProjectImports {
       return own;
     }
     checkDepth(at, depth);
-    String wanted = reading.quietly(key) + reading.quietly(key, "service");
+    String wanted = reading.interpolateQuietly(key) + reading.interpolateQuietly(key, "service");
     Yaml base = Tree.get(file, "services", wanted);
     if (base == null) {
       at.fault(
@@ -145,7 +145,7 @@ final class ProjectImports {
   }
 
   private void checkDepth(Value at, int depth) {
-    reading.spend(at, Limits.PER_OBJECT);
+    reading.countGenerated(at, Limits.PER_OBJECT);
     if (depth >= MAX_DEPTH) {
       at.fault(
           Code.CONTRADICTION,
@@ -175,7 +175,7 @@ final class ProjectImports {
           String name = new String(path.toString().toCharArray());
           reading.setVariables(name, variables);
           Yaml file = YamlReader.read(name, reading.files().text(path), reading::fault);
-          reading.spend(at, file.weight());
+          reading.countGenerated(at, file.weight());
           return rebased(file, folder != null ? folder : Objects.requireNonNull(path.getParent()));
         });
   }
@@ -242,7 +242,7 @@ final class ProjectImports {
    * left unchanged if it exists only there.
    */
   private Yaml programPath(Yaml node, Path folder, String relative) {
-    String text = reading.quietly(node).replaceFirst("/\\*$", "");
+    String text = reading.interpolateQuietly(node).replaceFirst("/\\*$", "");
     boolean former =
         text.matches(relative)
             && !folder.resolve(text).toFile().exists()
@@ -279,7 +279,7 @@ final class ProjectImports {
   }
 
   private Yaml prefixed(Yaml node, String prefix, String relative) {
-    String path = reading.quietly(node);
+    String path = reading.interpolateQuietly(node);
     if (!path.matches(relative)) {
       return node;
     }

@@ -45,14 +45,14 @@ final class ProjectTranslation {
           List.of("mem_limit", "deploy.resources.limits.memory"),
           List.of("pids_limit", "deploy.resources.limits.pids"));
 
-  private final Reading reading;
+  private final ReadContext reading;
   private final Map<String, Yaml> services;
   private final Set<String> profiles;
 
   /** For each service, the aliases that the {@code links} of other services give it. */
   private final Map<String, List<Yaml>> linkNames = new HashMap<>();
 
-  private ProjectTranslation(Yaml root, Reading reading) {
+  private ProjectTranslation(Yaml root, ReadContext reading) {
     this.reading = reading;
     this.services = Tree.entries(Tree.get(root, "services"));
     this.profiles = new TreeSet<>(requestedProfiles(reading));
@@ -69,7 +69,7 @@ final class ProjectTranslation {
     }
   }
 
-  static Yaml toStack(Yaml file, Reading reading) {
+  static Yaml toStack(Yaml file, ReadContext reading) {
     Yaml whole = Tree.without(new ProjectImports(reading).resolve(file), "version", "name");
     new ProjectTranslation(whole, reading).checkProfiles(whole);
     Yaml root = ServiceSelection.apply(whole, reading);
@@ -80,12 +80,12 @@ final class ProjectTranslation {
         root,
         "networks",
         (name, network) ->
-            reading.quietly(network, "driver").equals("bridge")
+            reading.interpolateQuietly(network, "driver").equals("bridge")
                 ? Tree.without(network, "driver", "driver_opts")
                 : network);
   }
 
-  private static Collection<String> requestedProfiles(Reading reading) {
+  private static Collection<String> requestedProfiles(ReadContext reading) {
     return reading.options().profiles().isEmpty()
         ? List.of(reading.variables().getOrDefault("COMPOSE_PROFILES", "").split(" *, *", -1))
         : reading.options().profiles();
@@ -125,7 +125,7 @@ final class ProjectTranslation {
 
   private List<String> profilesOf(@Nullable Yaml service) {
     return Tree.items(Tree.get(service, "profiles")).stream()
-        .map(profile -> reading.quietly(profile))
+        .map(profile -> reading.interpolateQuietly(profile))
         .toList();
   }
 
@@ -216,7 +216,7 @@ final class ProjectTranslation {
     if (wanted != null && isEnabled(wanted)) {
       return Tree.without(how, "required", "restart");
     }
-    if (!reading.quietly(how, "required").equalsIgnoreCase("false")) {
+    if (!reading.interpolateQuietly(how, "required").equalsIgnoreCase("false")) {
       new Value(reading, how, "services." + name + ".depends_on." + other)
           .fault(
               Code.UNKNOWN_REFERENCE,
@@ -242,7 +242,7 @@ final class ProjectTranslation {
     if (name.contains(".")) {
       names.add(Tree.scalar(service.mark(), name));
     }
-    names.removeIf(alias -> !reading.quietly(alias).matches("[\\w.-]+"));
+    names.removeIf(alias -> !reading.interpolateQuietly(alias).matches("[\\w.-]+"));
     if (names.isEmpty()) {
       return service;
     }
@@ -271,7 +271,7 @@ final class ProjectTranslation {
     Yaml check = Tree.get(service, "healthcheck");
     if (check == null || Tree.get(check, "test") == null) {
       return service;
-    } else if (reading.quietly(check, "disable").equalsIgnoreCase("true")) {
+    } else if (reading.interpolateQuietly(check, "disable").equalsIgnoreCase("true")) {
       return Tree.with(service, Tree.without(check, "test"), "healthcheck");
     }
     Yaml interval =

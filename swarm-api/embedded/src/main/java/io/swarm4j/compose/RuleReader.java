@@ -23,7 +23,7 @@ final class RuleReader {
   private final UnaryOperator<String> fullName;
   private final List<Placed<Affinity>> affinities = new ArrayList<>();
   private final List<Placed<TopologyLimit>> topology = new ArrayList<>();
-  private final List<Placed<SoftConstraint>> wishes = new ArrayList<>();
+  private final List<Placed<SoftConstraint>> softConstraints = new ArrayList<>();
   private final int priority;
 
   /**
@@ -39,7 +39,7 @@ final class RuleReader {
     add(affinities, rules, "near", text -> affinity(Kind.NEAR, text));
     add(affinities, rules, "apart", text -> affinity(Kind.APART, text));
     add(topology, rules, "topology", TopologyLimit::parse);
-    add(wishes, rules, "prefer", SoftConstraint::parse);
+    add(softConstraints, rules, "prefer", SoftConstraint::parse);
     Integer written = rules.map("priority", RuleReader::priority);
     priority = written == null ? 0 : written;
   }
@@ -89,7 +89,7 @@ final class RuleReader {
                             changed
                                 .affinities(Placed.specs(affinities))
                                 .topology(Placed.specs(topology))
-                                .wishes(Placed.specs(wishes))
+                                .wishes(Placed.specs(softConstraints))
                                 .priority(priority)));
     Placement known = ruled == null ? placement : ruled;
     Placement labelled =

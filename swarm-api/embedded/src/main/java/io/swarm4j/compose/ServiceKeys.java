@@ -97,7 +97,7 @@ final class ServiceKeys {
             "container_name",
             "container_name is not used in swarm mode: tasks are named after service and slot,"
                 + " such as web.1; use the service's name or a network alias")
-        .translate(OldRestart.KEY, OldRestart.REMEDY)
+        .translate(RestartKeyReader.KEY, RestartKeyReader.REMEDY)
         .refuse("scale", "scale is not used in swarm mode: use deploy.replicas")
         .refuse(
             "links",

@@ -183,8 +183,8 @@ final class ServiceReader {
     }
     deploy.ifPresent("restart_policy", DeployReader::restart, builder::restart);
     service.ifPresent(
-        OldRestart.KEY,
-        value -> OldRestart.read(value, deploy.has("restart_policy"), mode),
+        RestartKeyReader.KEY,
+        value -> RestartKeyReader.read(value, deploy.has("restart_policy"), mode),
         builder::restart);
     service.ifPresent("logging", ServiceReader::logging, builder::logDriver);
     Origins origins =

@@ -25,7 +25,7 @@ final class ServiceSelection {
    * Returns the compose file with only the services that the options select and their dependencies,
    * and without the excluded services.
    */
-  static Yaml apply(Yaml root, Reading reading) {
+  static Yaml apply(Yaml root, ReadContext reading) {
     Set<String> chosen = reading.options().services();
     Set<String> excluded = reading.options().excludedServices();
     if (chosen.isEmpty() && excluded.isEmpty()) {
@@ -73,7 +73,7 @@ final class ServiceSelection {
     }
   }
 
-  private static List<String> dependencies(@Nullable Yaml service, Reading reading) {
+  private static List<String> dependencies(@Nullable Yaml service, ReadContext reading) {
     List<String> names = names(Tree.get(service, "depends_on"), reading);
     for (String key : List.of("links", "volumes_from")) {
       names(Tree.get(service, key), reading).forEach(name -> names.add(name.split(":", 2)[0]));
@@ -102,7 +102,7 @@ final class ServiceSelection {
    * options select or exclude services, this also removes the networks that no remaining service
    * uses.
    */
-  static Yaml withoutUnused(Yaml root, Reading reading) {
+  static Yaml withoutUnused(Yaml root, ReadContext reading) {
     boolean selected =
         !reading.options().services().isEmpty() || !reading.options().excludedServices().isEmpty();
     Yaml result = root;
@@ -124,9 +124,9 @@ final class ServiceSelection {
     return result;
   }
 
-  private static boolean lacksContent(Yaml payload, Reading reading) {
-    String variable = reading.quietly(payload, "environment");
-    String file = reading.quietly(payload, "file");
+  private static boolean lacksContent(Yaml payload, ReadContext reading) {
+    String variable = reading.interpolateQuietly(payload, "environment");
+    String file = reading.interpolateQuietly(payload, "file");
     try {
       return file.isEmpty()
           ? !variable.isEmpty() && !reading.variables(payload.mark()).containsKey(variable)
@@ -142,11 +142,15 @@ final class ServiceSelection {
    * Returns the keys of a YAML mapping. For a list, returns the text of each scalar item and the
    * {@code source} of each mapping item.
    */
-  private static List<String> names(@Nullable Yaml node, Reading reading) {
+  private static List<String> names(@Nullable Yaml node, ReadContext reading) {
     List<String> names = new ArrayList<>(Tree.entries(node).keySet());
     if (node instanceof Yaml.Sequence list) {
       list.items()
-          .forEach(item -> names.add(reading.quietly(item) + reading.quietly(item, "source")));
+          .forEach(
+              item ->
+                  names.add(
+                      reading.interpolateQuietly(item)
+                          + reading.interpolateQuietly(item, "source")));
     }
     return names;
   }

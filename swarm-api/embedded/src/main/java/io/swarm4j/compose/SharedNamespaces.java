@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Tasks cannot share a network stack. A sidecar therefore joins the networks of the other
  * service, and {@code localhost} in its command and variables is replaced by that service's name.
  */
-record SharedNamespaces(Map<String, Yaml> services, Reading reading) {
+record SharedNamespaces(Map<String, Yaml> services, ReadContext reading) {
   private static final String SERVICE = "service:";
   private static final String NETWORK_MODE = "network_mode";
   private static final String VOLUMES_FROM = "volumes_from";
@@ -24,8 +24,8 @@ record SharedNamespaces(Map<String, Yaml> services, Reading reading) {
    * Returns the NAME in a service's {@code network_mode: service:NAME}, or an empty string if the
    * service has no such setting.
    */
-  static String networkOwner(@Nullable Yaml service, Reading reading) {
-    String mode = reading.quietly(service, NETWORK_MODE);
+  static String networkOwner(@Nullable Yaml service, ReadContext reading) {
+    String mode = reading.interpolateQuietly(service, NETWORK_MODE);
     return mode.startsWith(SERVICE) ? mode.substring(SERVICE.length()) : "";
   }
 
@@ -65,7 +65,9 @@ record SharedNamespaces(Map<String, Yaml> services, Reading reading) {
     Yaml written = Tree.get(sidecar, "environment");
     return Tree.with(
         sidecar,
-        written == null ? variable : new YamlMerge(reading::quietly, true).merge(variable, written),
+        written == null
+            ? variable
+            : new YamlMerge(reading::interpolateQuietly, true).merge(variable, written),
         "environment");
   }
 
@@ -93,7 +95,7 @@ record SharedNamespaces(Map<String, Yaml> services, Reading reading) {
     Map<String, Yaml> byTarget = new LinkedHashMap<>();
     for (Yaml item : Tree.items(Tree.get(service, VOLUMES_FROM))) {
       Value at = new Value(reading, item, "services." + name + "." + VOLUMES_FROM);
-      String[] parts = reading.quietly(item).split(":", 2);
+      String[] parts = reading.interpolateQuietly(item).split(":", 2);
       if (!services.containsKey(parts[0])) {
         at.drop(Code.UNSUPPORTED, parts[0], "volumes_from must name a service of this project");
         continue;
@@ -123,9 +125,10 @@ record SharedNamespaces(Map<String, Yaml> services, Reading reading) {
 
   private List<String> sourceAndTarget(Yaml mount) {
     if (mount instanceof Yaml.Mapping) {
-      return List.of(reading.quietly(mount, "source"), reading.quietly(mount, "target"));
+      return List.of(
+          reading.interpolateQuietly(mount, "source"), reading.interpolateQuietly(mount, "target"));
     }
-    List<String> parts = MountParts.split(reading.quietly(mount), letter -> false);
+    List<String> parts = MountParts.split(reading.interpolateQuietly(mount), letter -> false);
     return parts.size() == 1 ? List.of("", parts.get(0)) : parts.subList(0, 2);
   }
 

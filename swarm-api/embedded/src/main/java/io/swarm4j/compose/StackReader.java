@@ -33,7 +33,7 @@ final class StackReader {
    *
    * @throws ComposeException if the file has errors
    */
-  static Stack read(Yaml root, Reading reading) {
+  static Stack read(Yaml root, ReadContext reading) {
     ComposeFields file = ComposeFields.of(new Value(reading, root, ""), KEYS);
     version(file);
     Definitions definitions = Definitions.read(file);
@@ -52,7 +52,7 @@ final class StackReader {
             services.put(name, service);
           }
         });
-    reader.startOrder().settle(services);
+    reader.startOrder().checkAndAdjust(services);
     unused(definitions, reading);
     Stack stack =
         new Stack(
@@ -91,7 +91,7 @@ final class StackReader {
     }
   }
 
-  private static void unused(Definitions definitions, Reading reading) {
+  private static void unused(Definitions definitions, ReadContext reading) {
     definitions
         .networks()
         .forEach(

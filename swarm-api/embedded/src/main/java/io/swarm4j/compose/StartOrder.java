@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * identified by their names without the stack's prefix.
  */
 final class StartOrder {
-  private final Map<String, List<String>> waits = new LinkedHashMap<>();
+  private final Map<String, List<String>> dependencies = new LinkedHashMap<>();
   private final Map<String, Value> places = new HashMap<>();
 
   /** Records that {@code service} depends on the service {@code wanted}. */
   void add(String service, String wanted, Value at) {
-    waits.computeIfAbsent(service, key -> new ArrayList<>()).add(wanted);
+    dependencies.computeIfAbsent(service, key -> new ArrayList<>()).add(wanted);
     places.putIfAbsent(service, at);
   }
 
@@ -43,11 +43,11 @@ final class StartOrder {
    *
    * @param services the specs, keyed by service name without the stack's prefix
    */
-  void settle(Map<String, ServiceSpec> services) {
+  void checkAndAdjust(Map<String, ServiceSpec> services) {
     runOnce(services);
     Set<String> circular = circular();
     if (!circular.isEmpty()) {
-      tellOfCycles(circular);
+      reportCycles(circular);
       Set<String> names =
           circular.stream()
               .map(services::get)
@@ -57,11 +57,11 @@ final class StartOrder {
       circular.forEach(
           name -> services.computeIfPresent(name, (key, spec) -> without(spec, names)));
     }
-    waits.forEach(
+    dependencies.forEach(
         (service, wanted) ->
             wanted.stream()
                 .filter(name -> wantsNoTasks(services.get(name)))
-                .forEach(name -> tellOfNoTasks(service, name)));
+                .forEach(name -> warnOfZeroReplicas(service, name)));
   }
 
   /**
@@ -91,7 +91,7 @@ final class StartOrder {
         && replicated.replicas() == 0;
   }
 
-  private void tellOfNoTasks(String service, String wanted) {
+  private void warnOfZeroReplicas(String service, String wanted) {
     place(service)
         .warn("service '" + wanted + "' has 0 replicas: other services do not wait for it");
   }
@@ -100,10 +100,10 @@ final class StartOrder {
     return Objects.requireNonNull(places.get(service));
   }
 
-  private void tellOfCycles(Set<String> circular) {
+  private void reportCycles(Set<String> circular) {
     Set<String> done = new HashSet<>();
     for (String start : circular) {
-      List<String> cycle = DependencyCycle.from(start, waits, done);
+      List<String> cycle = DependencyCycle.from(start, dependencies, done);
       if (!cycle.isEmpty()) {
         place(cycle.get(0))
             .drop(
@@ -128,7 +128,7 @@ final class StartOrder {
    * Returns the services that are part of a dependency cycle or lie on a path between two cycles.
    */
   private Set<String> circular() {
-    Map<String, List<String>> wanted = trimmed(waits);
+    Map<String, List<String>> wanted = trimmed(dependencies);
     Map<String, List<String>> reversed = new LinkedHashMap<>();
     wanted.forEach(
         (service, others) ->

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * services.web.ports[1]}. The methods convert the node to strings, numbers, lists and mappings, and
  * substitute variables while doing so.
  *
- * <p>A conversion that fails does not throw. It records an error in the {@link Reading} and returns
- * null or an empty collection, so that one pass finds all errors of a file. In return, callers must
- * handle null results. A value is used only on the thread that reads the file.
+ * <p>A conversion that fails does not throw. It records an error in the {@link ReadContext} and
+ * returns null or an empty collection, so that one pass finds all errors of a file. In return,
+ * callers must handle null results. A value is used only on the thread that reads the file.
  */
-record Value(Reading reading, Yaml node, Mark mark, String path) {
+record Value(ReadContext reading, Yaml node, Mark mark, String path) {
   private static final Pattern WHOLE_NUMBER = Pattern.compile("([+-]?[0-9]{1,18})(?:\\.0*)?");
 
-  Value(Reading reading, Yaml node, String path) {
+  Value(ReadContext reading, Yaml node, String path) {
     this(reading, node, node.mark(), path);
   }
 
@@ -228,7 +228,7 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
       report.tell(
           Code.INVALID,
           text,
-          "'" + shorten(text) + "'" + written(text) + " " + refused.getMessage());
+          "'" + shorten(text) + "'" + writtenAsSuffix(text) + " " + refused.getMessage());
       return null;
     }
   }
@@ -245,7 +245,7 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
    *
    * @param text the value after variable substitution
    */
-  String written(String text) {
+  String writtenAsSuffix(String text) {
     return node instanceof Yaml.Scalar scalar
             && scalar.text().indexOf('$') >= 0
             && !scalar.text().equals(text)
@@ -279,7 +279,7 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
    * an error and omitted.
    */
   List<String> texts() {
-    return present(list());
+    return validTexts(list());
   }
 
   /**
@@ -287,10 +287,10 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
    * scalar.
    */
   List<String> textsOrOne() {
-    return present(listOrOne());
+    return validTexts(listOrOne());
   }
 
-  private static List<String> present(List<Value> values) {
+  private static List<String> validTexts(List<Value> values) {
     List<String> texts = new ArrayList<>();
     for (Value value : values) {
       String text = value.text();

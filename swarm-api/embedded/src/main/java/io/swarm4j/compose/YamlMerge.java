@@ -25,20 +25,20 @@ final class YamlMerge {
   /** The keys that hold either a list of names, or a mapping from names to settings. */
   private static final Set<String> BY_NAME = Set.of(SERVICE + "depends_on", SERVICE + "networks");
 
-  private final UnaryOperator<String> filledIn;
+  private final UnaryOperator<String> interpolator;
   private final boolean project;
   private final Map<String, Function<Yaml, String>> identities;
 
   /**
    * Creates a merger of compose files.
    *
-   * @param filledIn substitutes the variables in a text
+   * @param interpolator substitutes the variables in a text
    * @param project whether a null command in a later file resets the command of the earlier files,
    *     as in Docker Compose
    */
-  YamlMerge(UnaryOperator<String> filledIn, boolean project) {
+  YamlMerge(UnaryOperator<String> interpolator, boolean project) {
     this.project = project;
-    this.filledIn = filledIn;
+    this.interpolator = interpolator;
     this.identities =
         Map.of(
             SERVICE + "ports",
@@ -100,14 +100,15 @@ final class YamlMerge {
    * <p>An {@code env_file} of the later file must override even the {@code environment} of the
    * earlier file. Env files are read only after the merge, so their variables are not known here.
    * The earlier file's variables are therefore kept apart, under the key {@link
-   * EnvironmentReader#BELOW}.
+   * EnvironmentReader#EARLIER_FILES}.
    */
   private static void stackVariables(
       Map<String, Yaml.Entry> merged, Yaml.Mapping base, Yaml.Mapping over) {
     Yaml.Mapping below = variables(base, over);
     if (!over.entries().containsKey(EnvironmentReader.FILES)) {
       merged.computeIfPresent(
-          EnvironmentReader.BELOW, (key, former) -> below.entries().getOrDefault(key, former));
+          EnvironmentReader.EARLIER_FILES,
+          (key, former) -> below.entries().getOrDefault(key, former));
       return;
     }
     for (String key : EnvironmentReader.KEYS) {
@@ -117,7 +118,7 @@ final class YamlMerge {
         merged.put(key, latter);
       }
     }
-    merged.put(EnvironmentReader.BELOW, new Yaml.Entry(base.mark(), below));
+    merged.put(EnvironmentReader.EARLIER_FILES, new Yaml.Entry(base.mark(), below));
   }
 
   /**
@@ -132,7 +133,7 @@ final class YamlMerge {
       Yaml.Entry latter = over.entries().get(key);
       if (former != null && (latter == null || latter.below() == Yaml.Below.MERGED)) {
         Yaml value = former.value();
-        if (key.equals(EnvironmentReader.BELOW) && value instanceof Yaml.Mapping lower) {
+        if (key.equals(EnvironmentReader.EARLIER_FILES) && value instanceof Yaml.Mapping lower) {
           value = variables(lower, over);
         } else if (latter != null) {
           value = without(value, latter.value());
@@ -258,7 +259,7 @@ final class YamlMerge {
         item instanceof Yaml.Mapping mapping && mapping.entries().containsKey(key)
             ? mapping.entries().get(key).value()
             : item;
-    return value instanceof Yaml.Scalar scalar ? filledIn.apply(scalar.text()) : "";
+    return value instanceof Yaml.Scalar scalar ? interpolator.apply(scalar.text()) : "";
   }
 
   private String port(Yaml item) {

@@ -29,7 +29,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
    * The maximum number of threads that {@link #close} starts to run the callbacks that are still
    * queued.
    */
-  private static final int LAST_THREADS = 16;
+  private static final int MAX_CLOSING_THREADS = 16;
 
   private final Loop loop;
   private final @Nullable BlockingWork threads;
@@ -195,7 +195,7 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
       return;
     }
     synchronized (this) {
-      for (int i = 0; !closed && i < Math.min(waiting.size(), LAST_THREADS); i++) {
+      for (int i = 0; !closed && i < Math.min(waiting.size(), MAX_CLOSING_THREADS); i++) {
         begin(threads);
       }
       closed = true;

@@ -80,8 +80,8 @@ public final class Folders {
         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     Files.write(file, content);
     Files.setPosixFilePermissions(file, permissions(target.mode()));
-    own(file, "unix:uid", target.uid());
-    own(file, "unix:gid", target.gid());
+    changeOwner(file, "unix:uid", target.uid());
+    changeOwner(file, "unix:gid", target.gid());
   }
 
   /** Replaces the content of a file in place, preserving its owner and permissions. */
@@ -101,7 +101,7 @@ public final class Folders {
    * Changes the owning user or group of a file. The id 0 leaves the file unchanged. All tasks run
    * as the user of this JVM, and that user takes the place of root.
    */
-  private static void own(Path file, String attribute, String id) throws IOException {
+  private static void changeOwner(Path file, String attribute, String id) throws IOException {
     int present = (int) Files.getAttribute(file, attribute);
     if (id.equals("0") || id.equals(Integer.toString(present))) {
       return;

@@ -339,7 +339,7 @@ public final class Host implements AutoCloseable {
    */
   public SpecValidator admission(State state, Collection<ServiceSpec> together) {
     return new SpecValidator(state, spec -> nodes.unanswerable(state, spec), together)
-        .knowing(options.placement().volumes());
+        .withClusterVolumes(options.placement().volumes());
   }
 
   /** Returns the mutable map from stack name to the warnings of that stack's last deployment. */
@@ -361,7 +361,7 @@ public final class Host implements AutoCloseable {
    * @param service the service, or null if it no longer exists
    * @param steady how long a task must have been running before it counts as running
    */
-  public Convergences present(View view, @Nullable Service service, Duration steady) {
+  public Convergences convergenceOf(View view, @Nullable Service service, Duration steady) {
     List<PortProblem> ports = service == null ? List.of() : portProblems(service);
     return new Convergences(view, ports, placement, now(), steady);
   }

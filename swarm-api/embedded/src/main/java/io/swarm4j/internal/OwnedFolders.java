@@ -46,7 +46,7 @@ public final class OwnedFolders {
       Files.deleteIfExists(record(folder));
       Files.write(
           record(folder),
-          List.of(surroundings(), Long.toString(pid), keeper),
+          List.of(namespaceId(), Long.toString(pid), keeper),
           StandardOpenOption.CREATE_NEW);
     } catch (IOException failure) {
       LOG.debug(
@@ -79,7 +79,7 @@ public final class OwnedFolders {
    */
   public static void sweep(Path place, Consumer<Path> first) {
     try (DirectoryStream<Path> records = Files.newDirectoryStream(place, "swarm4j-*" + SUFFIX)) {
-      String here = surroundings();
+      String here = namespaceId();
       for (Path record : records) {
         String name = record.getFileName().toString();
         Path folder = place.resolve(name.substring(0, name.length() - SUFFIX.length()));
@@ -118,7 +118,7 @@ public final class OwnedFolders {
    * {@code /dev/shm} may be shared with a container, in which process ids and paths have a
    * different meaning. Ownership records with a different identifier must therefore be ignored.
    */
-  private static String surroundings() throws IOException {
+  private static String namespaceId() throws IOException {
     Path processes = Path.of("/proc/self/ns/pid");
     return Files.isSymbolicLink(processes)
         ? Files.readSymbolicLink(processes)

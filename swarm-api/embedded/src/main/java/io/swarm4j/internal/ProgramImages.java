@@ -77,7 +77,7 @@ public final class ProgramImages {
   public void add(String image, Program program) {
     ContainerSpec.of(image); // This validates the image name.
     ProgramSpec before = programs.putIfAbsent(ImageNames.normalized(image), program.spec());
-    once(image, before == null || before.equals(program.spec()));
+    requireUnique(image, before == null || before.equals(program.spec()));
   }
 
   /**
@@ -204,7 +204,7 @@ public final class ProgramImages {
       }
     }
     if (!images.isEmpty()) {
-      others.names().forEach(image -> once(image, !programs.containsKey(image)));
+      others.names().forEach(image -> requireUnique(image, !programs.containsKey(image)));
       Path directory = dataDirectory == null ? null : dataDirectory.resolve("runtime/programs");
       all.add(0, provider(images.keySet()).runtimes(Map.copyOf(images), directory));
     }
@@ -222,7 +222,7 @@ public final class ProgramImages {
                         + " are programs: add the dependency io.swarm4j:swarm-programs"));
   }
 
-  private static void once(String image, boolean unique) {
+  private static void requireUnique(String image, boolean unique) {
     Check.of("Program")
         .that(unique, Fault.Code.DUPLICATE, "image", image, "each image once")
         .orThrow();

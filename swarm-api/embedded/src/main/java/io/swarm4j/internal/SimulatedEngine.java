@@ -93,7 +93,11 @@ public final class SimulatedEngine
   @Override
   public boolean isConverged(View view, Service service, Instant now) {
     return new Convergences(
-                view, List.of(), new PlacementModels(PlacementOptions.DEFAULT), now, Tally.MOMENT)
+                view,
+                List.of(),
+                new PlacementModels(PlacementOptions.DEFAULT),
+                now,
+                Tally.DEFAULT_STEADY_TIME)
             .judge(service.id())
         instanceof Convergence.Converged;
   }

@@ -138,7 +138,7 @@ public final class Dashboard implements AutoCloseable {
     } catch (InvalidSpecException malformed) {
       return CompletableFuture.completedFuture(page(400, String.valueOf(malformed.getMessage())));
     }
-    return CompletableFuture.completedFuture(present(request, path));
+    return CompletableFuture.completedFuture(answerFromCurrentState(request, path));
   }
 
   private static @Nullable Id id(String kind, String text) {
@@ -167,13 +167,13 @@ public final class Dashboard implements AutoCloseable {
     }
   }
 
-  private Response present(Request request, List<String> path) {
+  private Response answerFromCurrentState(Request request, List<String> path) {
     if (path.isEmpty()) {
       // The page's relative links require a trailing slash. The redirect is relative too, so it
       // preserves a path prefix that a reverse proxy has added.
-      return request.isFolder() ? Parts.of("index.html") : fromRoot();
-    } else if (path.size() == 1 && Parts.has(path.get(0))) {
-      return Parts.of(path.get(0));
+      return request.isFolder() ? StaticFiles.of("index.html") : fromRoot();
+    } else if (path.size() == 1 && StaticFiles.has(path.get(0))) {
+      return StaticFiles.of(path.get(0));
     } else if (path.equals(List.of("stream"))) {
       return new Response.Streamed(
           200,
@@ -251,7 +251,8 @@ public final class Dashboard implements AutoCloseable {
     try {
       if (kind.equals("services")) {
         Service service = view.service(ServiceId.parse(text));
-        account = service == null ? null : shown(swarm.services().explain(service, view), view);
+        account =
+            service == null ? null : redactIfNeeded(swarm.services().explain(service, view), view);
       } else if (kind.equals("nodes")) {
         Node node = view.node(NodeId.parse(text));
         account = node == null ? null : swarm.nodes().explain(node, view).inWords();
@@ -268,7 +269,7 @@ public final class Dashboard implements AutoCloseable {
    * Returns the status report of a service. If this dashboard hides task output, text that comes
    * from runtimes or tasks is removed from the report.
    */
-  private Account shown(ServiceAccount account, View view) {
+  private Account redactIfNeeded(ServiceAccount account, View view) {
     if (output) {
       return account.inWords();
     }

@@ -22,7 +22,7 @@ final class HistoryJson {
    * The task states that appear in the swarm-wide event list. Transitions to other states appear
    * only in the history of the individual task.
    */
-  private static final Set<String> ARRIVALS =
+  private static final Set<String> NOTABLE_TASK_STATES =
       Set.copyOf(
           EnumSet.of(
                   TaskState.RUNNING,
@@ -67,7 +67,7 @@ final class HistoryJson {
             .anyMatch(
                 change ->
                     change.path().equals("state")
-                        ? ARRIVALS.contains(change.after())
+                        ? NOTABLE_TASK_STATES.contains(change.after())
                         : change.path().equals("node") && change.after() == null)
         : isMark(entry);
   }
@@ -96,7 +96,7 @@ final class HistoryJson {
       for (; next >= 0 && entries.get(next).revision() == revision; next--) {
         HistoryEntry entry = entries.get(next);
         if (isNotable(entry)) {
-          alike.computeIfAbsent(likeness(entry), key -> new ArrayList<>()).add(entry);
+          alike.computeIfAbsent(groupingKey(entry), key -> new ArrayList<>()).add(entry);
         }
       }
       for (List<HistoryEntry> same : alike.values()) {
@@ -110,7 +110,7 @@ final class HistoryJson {
     return list.size() > most ? list.subList(0, most) : list;
   }
 
-  private static String likeness(HistoryEntry entry) {
+  private static String groupingKey(HistoryEntry entry) {
     return service(entry) + "\n" + entry.text() + "\n" + entry.cause();
   }
 

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 final class HistoryReader implements AutoCloseable {
   private static final int MAX_EVENTS = 150;
   private static final int MAX_MARKS = 300;
-  private static final int MAX_OF_ONE = 500;
+  private static final int MAX_ENTRIES_PER_OBJECT = 500;
 
   /**
    * How far back the dashboard searches first for the newest events. The whole history is searched
@@ -40,7 +40,7 @@ final class HistoryReader implements AutoCloseable {
    * The tolerated clock skew between successive leaders, which can put the timestamps of history
    * entries out of order.
    */
-  private static final Duration DISORDER = Duration.ofMinutes(1);
+  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
   private final Swarm swarm;
   private final Loop loop;
@@ -90,7 +90,7 @@ final class HistoryReader implements AutoCloseable {
    */
   private void catchUp(History history) {
     List<HistoryEntry> news =
-        history.during(reached.minus(DISORDER), Instant.MAX).stream()
+        history.during(reached.minus(MAX_CLOCK_SKEW), Instant.MAX).stream()
             .filter(entry -> entry.revision() > revision)
             .toList();
     if (news.isEmpty()) {
@@ -127,7 +127,8 @@ final class HistoryReader implements AutoCloseable {
     return answer(
         () -> {
           List<HistoryEntry> all = swarm.knownHistory().of(id);
-          List<HistoryEntry> last = all.subList(Math.max(0, all.size() - MAX_OF_ONE), all.size());
+          List<HistoryEntry> last =
+              all.subList(Math.max(0, all.size() - MAX_ENTRIES_PER_OBJECT), all.size());
           return Dashboard.data(Json.list(last, HistoryJson::entry));
         });
   }

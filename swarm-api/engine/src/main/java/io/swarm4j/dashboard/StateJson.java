@@ -161,7 +161,7 @@ final class StateJson {
     String image = spec.container().image();
     Resources reserved = spec.resources().reserved();
     ObjectNode json =
-        step(task)
+        taskStatus(task)
             .put("id", task.id().toString())
             .put("name", view.qualifiedNameOf(task))
             .put("service", task.serviceId().toString())
@@ -195,7 +195,7 @@ final class StateJson {
   }
 
   /** Converts the current state, desired state and status message of a task to JSON. */
-  private static ObjectNode step(Task task) {
+  private static ObjectNode taskStatus(Task task) {
     Reason reason = task.status().reason();
     return Json.object()
         .put("state", task.state().text())

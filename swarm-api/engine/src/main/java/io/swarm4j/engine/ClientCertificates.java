@@ -174,7 +174,7 @@ public final class ClientCertificates {
               Scope present = scope(tx, scope);
               List<ClientCertificate> kept = new ArrayList<>(IssuedCertificates.of(tx, present));
               List<ClientCertificate> revoked =
-                  kept.stream().filter(each -> isMeant(each, which)).toList();
+                  kept.stream().filter(each -> matchesNameOrFingerprint(each, which)).toList();
               if (revoked.isEmpty()) {
                 throw new NotFoundException(
                     (present == null ? "the default scope" : "scope " + present.name())
@@ -187,7 +187,7 @@ public final class ClientCertificates {
             }));
   }
 
-  private static boolean isMeant(ClientCertificate certificate, String which) {
+  private static boolean matchesNameOrFingerprint(ClientCertificate certificate, String which) {
     return certificate.name().equals(which)
         || (which.length() >= MIN_FINGERPRINT && certificate.fingerprint().startsWith(which));
   }

@@ -14,11 +14,11 @@ import io.swarm4j.engine.http.SocketFile;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Endpoint;
 import io.swarm4j.engine.internal.Errors;
+import io.swarm4j.engine.internal.IncompatibleLibrary;
 import io.swarm4j.engine.internal.OriginGuard;
 import io.swarm4j.engine.internal.PerSwarm;
 import io.swarm4j.engine.internal.Permission;
 import io.swarm4j.engine.internal.Product;
-import io.swarm4j.engine.internal.UnfitLibrary;
 import io.swarm4j.engine.internal.budget.BudgetedService;
 import io.swarm4j.engine.internal.budget.ClientBudget;
 import io.swarm4j.engine.internal.budget.ClientConnections;
@@ -232,7 +232,7 @@ public final class EngineApi implements AutoCloseable {
 
   private Response withHeaders(Response response) {
     return response
-        .withHeader("Api-Version", endpoint.access().newestHeard().toString())
+        .withHeader("Api-Version", endpoint.access().newestKnown().toString())
         .withHeader("Docker-Experimental", "false")
         .withHeader("Ostype", "linux")
         .withHeader("Server", Product.NAME + "/" + Product.VERSION + " (linux)");
@@ -520,7 +520,7 @@ public final class EngineApi implements AutoCloseable {
       try {
         return new EngineApi(this);
       } catch (LinkageError missing) {
-        throw UnfitLibrary.error(missing);
+        throw IncompatibleLibrary.error(missing);
       }
     }
   }

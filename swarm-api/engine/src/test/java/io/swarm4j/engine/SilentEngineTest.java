@@ -154,7 +154,7 @@ class SilentEngineTest {
       told.complete(version());
 
       assertThat(first.get(60, TimeUnit.SECONDS)).hasToString("1.41");
-      assertThat(asked.newestHeard()).hasToString("1.41");
+      assertThat(asked.newestKnown()).hasToString("1.41");
     }
   }
 

@@ -22,7 +22,7 @@ record RecordShape(
     List<RecordComponent> components, Constructor<?> constructor, @Nullable String typeName) {
 
   /** The fields that hold keys or credentials and are never written to JSON, by record class. */
-  private static final Map<Class<?>, Set<String>> CONFIDENTIAL =
+  private static final Map<Class<?>, Set<String>> CONFIDENTIAL_FIELDS =
       Map.of(
           Cluster.class, Set.of("authority", "unlockKey", "overlayKeys"),
           ServiceSpec.class, Set.of("registryLogin"));
@@ -58,7 +58,7 @@ record RecordShape(
   }
 
   boolean isConfidential(RecordComponent component) {
-    return CONFIDENTIAL
+    return CONFIDENTIAL_FIELDS
         .getOrDefault(component.getDeclaringRecord(), Set.of())
         .contains(component.getName());
   }

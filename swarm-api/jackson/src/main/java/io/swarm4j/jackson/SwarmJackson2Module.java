@@ -70,7 +70,7 @@ public final class SwarmJackson2Module extends Module {
           @Override
           public @Nullable JsonSerializer<?> findSerializer(
               SerializationConfig config, JavaType type, BeanDescription description) {
-            return Plain.knows(type.getRawClass()) ? new Writer() : null;
+            return PlainJson.supports(type.getRawClass()) ? new Writer() : null;
           }
         });
     context.addDeserializers(
@@ -78,7 +78,7 @@ public final class SwarmJackson2Module extends Module {
           @Override
           public @Nullable JsonDeserializer<?> findBeanDeserializer(
               JavaType type, DeserializationConfig config, BeanDescription description) {
-            return Plain.knows(type.getRawClass()) ? new Reader(type.getRawClass()) : null;
+            return PlainJson.supports(type.getRawClass()) ? new Reader(type.getRawClass()) : null;
           }
         });
     context.addKeyDeserializers(
@@ -90,7 +90,7 @@ public final class SwarmJackson2Module extends Module {
     @Override
     public void serialize(Object value, JsonGenerator out, SerializerProvider provider)
         throws IOException {
-      write(out, Plain.write(value));
+      write(out, PlainJson.write(value));
     }
 
     @Override
@@ -131,7 +131,7 @@ public final class SwarmJackson2Module extends Module {
     public @Nullable Object deserialize(JsonParser in, DeserializationContext context)
         throws IOException {
       try {
-        return Plain.read(type, read(in));
+        return PlainJson.read(type, read(in));
       } catch (SwarmException refused) {
         throw JsonMappingException.from(
             in, type.getSimpleName() + ": " + refused.getMessage(), refused);

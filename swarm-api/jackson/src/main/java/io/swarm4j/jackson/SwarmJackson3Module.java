@@ -73,7 +73,7 @@ public final class SwarmJackson3Module extends JacksonModule {
               JavaType type,
               BeanDescription.Supplier description,
               JsonFormat.@Nullable Value format) {
-            return Plain.knows(type.getRawClass()) ? new Writer() : null;
+            return PlainJson.supports(type.getRawClass()) ? new Writer() : null;
           }
         });
     context.addDeserializers(
@@ -81,12 +81,12 @@ public final class SwarmJackson3Module extends JacksonModule {
           @Override
           public @Nullable ValueDeserializer<?> findBeanDeserializer(
               JavaType type, DeserializationConfig config, BeanDescription.Supplier description) {
-            return Plain.knows(type.getRawClass()) ? new Reader(type.getRawClass()) : null;
+            return PlainJson.supports(type.getRawClass()) ? new Reader(type.getRawClass()) : null;
           }
 
           @Override
           public boolean hasDeserializerFor(DeserializationConfig config, Class<?> type) {
-            return Plain.knows(type);
+            return PlainJson.supports(type);
           }
         });
     context.addKeyDeserializers(
@@ -97,7 +97,7 @@ public final class SwarmJackson3Module extends JacksonModule {
   private static final class Writer extends ValueSerializer<Object> {
     @Override
     public void serialize(Object value, JsonGenerator out, SerializationContext provider) {
-      write(out, Plain.write(value));
+      write(out, PlainJson.write(value));
     }
 
     @Override
@@ -136,7 +136,7 @@ public final class SwarmJackson3Module extends JacksonModule {
     @Override
     public @Nullable Object deserialize(JsonParser in, DeserializationContext context) {
       try {
-        return Plain.read(type, read(in));
+        return PlainJson.read(type, read(in));
       } catch (SwarmException refused) {
         throw DatabindException.from(
             in, type.getSimpleName() + ": " + refused.getMessage(), refused);

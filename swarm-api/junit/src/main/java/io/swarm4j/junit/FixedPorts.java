@@ -97,7 +97,7 @@ final class FixedPorts implements AutoCloseable {
   private void acquire(int port, String test) throws IOException, InterruptedException {
     for (int pauses = 0; holders.putIfAbsent(port, test) != null; pauses++) {
       boolean enclosing = test.startsWith(holders.getOrDefault(port, "none") + "/");
-      if (enclosing || !pause(pauses)) {
+      if (enclosing || !awaitRetry(pauses)) {
         return;
       }
     }
@@ -111,7 +111,7 @@ final class FixedPorts implements AutoCloseable {
             LinkOption.NOFOLLOW_LINKS);
     files.add(lock);
     for (int pauses = 0; lock.tryLock() == null; pauses++) {
-      if (!pause(pauses)) {
+      if (!awaitRetry(pauses)) {
         return;
       }
     }
@@ -121,7 +121,7 @@ final class FixedPorts implements AutoCloseable {
    * Waits briefly before the next attempt. Returns false if the attempts are used up or this object
    * has been closed.
    */
-  private boolean pause(int before) throws InterruptedException {
+  private boolean awaitRetry(int before) throws InterruptedException {
     return before < MAX_PAUSES && !closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
   }
 

@@ -69,7 +69,7 @@ final class RealRun extends SwarmRun<RealSwarm> {
 
   @Override
   void finish(RealSwarm running, ExtensionContext context) {
-    context.getExecutionException().ifPresent(failure -> running.explain(failure, context));
+    context.getExecutionException().ifPresent(failure -> running.attachReport(failure, context));
   }
 
   /**

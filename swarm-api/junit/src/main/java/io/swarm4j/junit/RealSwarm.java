@@ -114,7 +114,7 @@ final class RealSwarm implements AutoCloseable {
       return started;
     } catch (RuntimeException failure) {
       try (started) {
-        started.explain(failure, context);
+        started.attachReport(failure, context);
       }
       throw failure;
     }
@@ -171,7 +171,7 @@ final class RealSwarm implements AutoCloseable {
    * Attaches a report of what happened in the swarm to a test failure, unless the failure already
    * has one. This method also ends all faults, and it never throws.
    */
-  void explain(Throwable failure, ExtensionContext context) {
+  void attachReport(Throwable failure, ExtensionContext context) {
     if (failure instanceof TestAbortedException
         || Stream.of(failure.getSuppressed()).anyMatch(Explanation.class::isInstance)) {
       return;

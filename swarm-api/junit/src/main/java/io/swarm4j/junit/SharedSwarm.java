@@ -22,7 +22,7 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
   private final AtomicBoolean closed = new AtomicBoolean();
   private final RealSwarm swarm;
   private final Semaphore turn = new Semaphore(1);
-  private volatile String user = "";
+  private volatile String currentTest = "";
   private volatile boolean used;
 
   SharedSwarm(SwarmTest test, ExtensionContext context) {
@@ -65,7 +65,7 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
 
   void beforeEach(ExtensionContext test) throws InterruptedException {
     turn.acquire();
-    user = test.getUniqueId();
+    currentTest = test.getUniqueId();
     swarm.testBegins();
     if (used) {
       swarm.awaitRecovery();
@@ -75,7 +75,7 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
   }
 
   void explainFailure(ExtensionContext context) {
-    context.getExecutionException().ifPresent(failure -> swarm.explain(failure, context));
+    context.getExecutionException().ifPresent(failure -> swarm.attachReport(failure, context));
   }
 
   /**
@@ -83,12 +83,12 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
    * test use the swarm.
    */
   void afterEach(ExtensionContext test) {
-    if (user.equals(test.getUniqueId())) {
+    if (currentTest.equals(test.getUniqueId())) {
       try {
         explainFailure(test);
         swarm.heal();
       } finally {
-        user = "";
+        currentTest = "";
         turn.release();
       }
     }

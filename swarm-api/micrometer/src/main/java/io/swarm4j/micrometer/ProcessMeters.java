@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessMeters {
   /** How long the counts are cached, so that all meters of one scrape report the same moment. */
-  private static final Duration FRESH = Duration.ofMillis(500);
+  private static final Duration CACHE_DURATION = Duration.ofMillis(500);
 
   private final Swarm swarm;
   private @Nullable Counts last;
@@ -82,7 +82,7 @@ final class ProcessMeters {
   private synchronized Counts counts() {
     Instant now = swarm.time().now();
     Counts known = last;
-    if (known == null || Duration.between(readAt, now).compareTo(FRESH) > 0) {
+    if (known == null || Duration.between(readAt, now).compareTo(CACHE_DURATION) > 0) {
       known = swarm.counts();
       last = known;
       readAt = now;

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * the query fails or times out, the meters keep their previous values.
  */
 final class UsageMeters {
-  private static final Duration FRESH = Duration.ofSeconds(1);
+  private static final Duration CACHE_DURATION = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final Swarm swarm;
   private final Meters meters;
   private final Map<String, List<Meter>> scopes = new HashMap<>();
-  private CompletableFuture<?> asked = CompletableFuture.completedFuture(null);
+  private CompletableFuture<?> pendingQuery = CompletableFuture.completedFuture(null);
   private Instant readAt = Instant.EPOCH;
   private volatile @Nullable UsageReport latest;
 
@@ -107,13 +107,15 @@ final class UsageMeters {
   }
 
   private synchronized @Nullable UsageReport report() {
-    if (asked.isDone() && Duration.between(readAt, swarm.time().now()).abs().compareTo(FRESH) > 0) {
+    if (pendingQuery.isDone()
+        && Duration.between(readAt, swarm.time().now()).abs().compareTo(CACHE_DURATION) > 0) {
       try {
-        asked = swarm.usageAsync().thenAccept(report -> latest = report).toCompletableFuture();
+        pendingQuery =
+            swarm.usageAsync().thenAccept(report -> latest = report).toCompletableFuture();
         if (swarm.time() instanceof VirtualTime virtual) {
-          virtual.runUntil(asked::isDone, TIMEOUT);
+          virtual.runUntil(pendingQuery::isDone, TIMEOUT);
         } else {
-          asked.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+          pendingQuery.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         }
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();

@@ -83,7 +83,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private final Closeables resources = new Closeables();
   private final long instance = Chance.secure().nextLong();
   private final AtomicBoolean started = new AtomicBoolean();
-  private final Set<String> otherSecrets = ConcurrentHashMap.newKeySet();
+  private final Set<String> addressesWithOtherSecret = ConcurrentHashMap.newKeySet();
   private final SwarmNode node;
   private final NodeSettings settings;
   private final NodeDirectory directory;
@@ -94,13 +94,13 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
    * The configured id of the only swarm that this member may belong to, or null if it may belong to
    * any swarm.
    */
-  private final @Nullable ClusterId required;
+  private final @Nullable ClusterId requiredClusterId;
 
   /** The advertised address that was configured for this member, or null if none was configured. */
   private final @Nullable String advertised;
 
   private final FormationFile file;
-  private final NodeCredentials unsigned;
+  private final NodeCredentials temporaryCredentials;
   private final GrpcEventLoops connections;
   private final BlockingWork work;
   private final MeetClient client;
@@ -116,7 +116,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
    * A temporary server that answers the other cluster members on this node's port until this node's
    * manager starts. The field is null while the temporary server is not running.
    */
-  private @Nullable NodeServer standIn;
+  private @Nullable NodeServer formationServer;
 
   ClusterMember(
       SwarmNode node,
@@ -124,8 +124,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       NodeDirectory directory,
       MemberList members,
       List<String> secrets,
-      @Nullable ClusterId required) {
-    this.required = required;
+      @Nullable ClusterId requiredClusterId) {
+    this.requiredClusterId = requiredClusterId;
     this.node = node;
     this.settings = settings;
     this.directory = directory;
@@ -140,7 +140,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
             ? null
             : Advertised.address(settled, listen.port()).toString();
     file = new FormationFile(settings.directory());
-    unsigned = Bootstrap.trial(settings).credentials();
+    temporaryCredentials = Bootstrap.trial(settings).credentials();
     secrets.stream()
         .flatMap(each -> ClusterSecret.warning(each).stream())
         .forEach(warning -> LOG.warn("the cluster's secret {}", warning));
@@ -150,10 +150,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     connections = resources.own(new GrpcEventLoops(name + "-net", time));
     Loop loop = resources.own(time.newLoop(name));
     work = resources.own(new BlockingWork(time, name + "-work", loop));
-    client = resources.own(new MeetClient(secret, unsigned, connections));
+    client = resources.own(new MeetClient(secret, temporaryCredentials, connections));
     service = new MeetService(secret, time, this::reply);
-    formation = new Formation(loop, this, Objects.toString(required, ""));
-    backend = new DeferredBackend(loop, new Waiting(time), this::absence);
+    formation = new Formation(loop, this, Objects.toString(requiredClusterId, ""));
+    backend = new DeferredBackend(loop, new Waiting(time), this::notReadyError);
     AuditTrail audit = new AuditTrail(time.now());
     host =
         resources.own(
@@ -174,9 +174,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       directory.clear();
       file.delete();
     }
-    Memory memory = directory.memory();
+    Memory memory = directory.savedMembership();
     phase = memory == null ? Phase.EMPTY : file.phase();
-    if (memory != null && (directory.isLocked() || isOfThisList(memory))) {
+    if (memory != null && (directory.isLocked() || belongsToConfiguredMembers(memory))) {
       node.resume();
       return;
     }
@@ -186,14 +186,14 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   private NodeIdentity checked(NodeIdentity own) {
-    if (required != null && !required.equals(own.cluster())) {
+    if (requiredClusterId != null && !requiredClusterId.equals(own.cluster())) {
       throw new ConflictException(
           "the data directory "
               + settings.directory()
               + " is of cluster "
               + own.cluster()
               + ", but the configured cluster id is "
-              + required
+              + requiredClusterId
               + ": correct the id, or give this member another directory");
     }
     return own;
@@ -204,7 +204,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
    * A swarm that was formed by other members may differ from the swarm that the configured members
    * run. The node therefore contacts those members before it resumes such a swarm.
    */
-  private boolean isOfThisList(Memory memory) {
+  private boolean belongsToConfiguredMembers(Memory memory) {
     return file.hasList(members)
         || memory.managers().stream().filter(members.entries()::contains).count()
             >= members.majority();
@@ -267,7 +267,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     return formation.troubles();
   }
 
-  UnavailableException absence() {
+  UnavailableException notReadyError() {
     return new UnavailableException(
         closing
             ? "this node is closed"
@@ -305,7 +305,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   @Override
   public boolean seesAllMembers() {
     ManagerPart part = manager();
-    return part != null && MemberReplacement.areTaken(part.view(), members);
+    return part != null && MemberReplacement.hasAllVoters(part.view(), members);
   }
 
   @Override
@@ -331,15 +331,15 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       return CompletableFuture.completedFuture(standing());
     }
     return meet(address, null)
-        .whenComplete((reply, failure) -> noteSecret(address, failure))
+        .whenComplete((reply, failure) -> warnOnSecretMismatch(address, failure))
         .thenApply(Reply::standing);
   }
 
-  private void noteSecret(String address, @Nullable Throwable failure) {
+  private void warnOnSecretMismatch(String address, @Nullable Throwable failure) {
     if (failure == null) {
-      otherSecrets.remove(address);
+      addressesWithOtherSecret.remove(address);
     } else if (Waiting.cause(failure) instanceof PermissionDeniedException
-        && otherSecrets.add(address)) {
+        && addressesWithOtherSecret.add(address)) {
       warn(
           address
               + " has a different secret from this member; configure the same secret on all"
@@ -413,13 +413,13 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       phase = Phase.FORMING;
     } catch (RuntimeException failed) {
       if (!closing) {
-        empty();
+        resetToEmpty();
       }
       throw failed;
     }
   }
 
-  private void empty() {
+  private void resetToEmpty() {
     phase = Phase.EMPTY;
     identity = null;
     backend.use(null);
@@ -465,7 +465,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
           LOG.warn(
               "this member discards its copy of the state and joins the cluster again: {}", why);
           file.save(Phase.ENTERING, members);
-          empty();
+          resetToEmpty();
         });
   }
 
@@ -498,7 +498,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     return work.call(
         () -> {
           if (closing) {
-            throw absence();
+            throw notReadyError();
           }
           step.run();
           return phase;
@@ -506,15 +506,16 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   private synchronized void listen() {
-    if (standIn == null && !closing) {
-      standIn =
-          NodeServer.start(listen.resolve(), NodeTls.server(() -> unsigned), connections, service);
+    if (formationServer == null && !closing) {
+      formationServer =
+          NodeServer.start(
+              listen.resolve(), NodeTls.server(() -> temporaryCredentials), connections, service);
     }
   }
 
   private synchronized void stopListening() {
-    Closeables.quietly(standIn);
-    standIn = null;
+    Closeables.quietly(formationServer);
+    formationServer = null;
   }
 
   private CompletionStage<Reply> reply(Greeting greeting) {

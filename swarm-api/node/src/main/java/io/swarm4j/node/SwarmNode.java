@@ -89,20 +89,20 @@ import org.slf4j.LoggerFactory;
 public final class SwarmNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmNode.class);
 
-  private final NodeSettings told;
+  private final NodeSettings configuredSettings;
   private final NodeDirectory directory;
   private final List<String> seeds;
   private final CompletableFuture<@Nullable Void> membership = new CompletableFuture<>();
-  private volatile @Nullable ClusterMember configured;
+  private volatile @Nullable ClusterMember clusterMember;
   private volatile NodeSettings settings;
   private volatile @Nullable MemberNode member;
-  private volatile @Nullable LeaderCalls awaited;
+  private volatile @Nullable LeaderCalls pendingCalls;
   private volatile boolean closing;
   private boolean closed;
 
   SwarmNode(NodeSettings settings, NodeDirectory directory, List<String> seeds) {
     this.seeds = seeds;
-    this.told = settings;
+    this.configuredSettings = settings;
     this.settings = settings;
     this.directory = directory;
   }
@@ -124,8 +124,9 @@ public final class SwarmNode implements AutoCloseable {
    */
   void form(
       MemberList members, List<String> secrets, @Nullable ClusterId required, boolean recovered) {
-    ClusterMember cluster = new ClusterMember(this, told, directory, members, secrets, required);
-    configured = cluster;
+    ClusterMember cluster =
+        new ClusterMember(this, configuredSettings, directory, members, secrets, required);
+    clusterMember = cluster;
     cluster.start(recovered);
   }
 
@@ -135,18 +136,21 @@ public final class SwarmNode implements AutoCloseable {
    * key.
    */
   synchronized void resume() {
-    if (closed || directory.memory() == null) {
+    if (closed || directory.savedMembership() == null) {
       return;
     }
     if (isLocked()) {
       LOG.warn("this manager is locked: unlock it with the swarm's unlock key");
       return;
     }
-    settings = told.with(Relocation.atStart(directory, told.addresses(), seeds), told.cluster());
-    Memory memory = Objects.requireNonNull(directory.memory());
+    settings =
+        configuredSettings.with(
+            Relocation.atStart(directory, configuredSettings.addresses(), seeds),
+            configuredSettings.cluster());
+    Memory memory = Objects.requireNonNull(directory.savedMembership());
     DataPlanes.requireNoOther(settings, memory.address());
     OwnCredentials own = new OwnCredentials(directory, directory.credentials());
-    Rehearsal.end();
+    TlsWarmUp.end();
     MemberNode resumed = new MemberNode(settings, directory, own, memory);
     begin(
         resumed,
@@ -169,7 +173,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   private void begin(MemberNode fresh, Runnable work) {
-    ClusterMember cluster = configured;
+    ClusterMember cluster = clusterMember;
     try {
       fresh.alsoTry(seeds);
       if (cluster != null) {
@@ -211,7 +215,7 @@ public final class SwarmNode implements AutoCloseable {
       Closeables.quietly(member);
       member = null;
       directory.clear();
-      settings = told;
+      settings = configuredSettings;
     }
   }
 
@@ -222,7 +226,7 @@ public final class SwarmNode implements AutoCloseable {
    * @return true if this node is a member
    */
   public boolean isMember() {
-    ClusterMember cluster = configured;
+    ClusterMember cluster = clusterMember;
     return member != null && (cluster == null || cluster.isFormed());
   }
 
@@ -243,7 +247,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   private void requireUnconfigured() {
-    ClusterMember cluster = configured;
+    ClusterMember cluster = clusterMember;
     if (cluster != null) {
       throw new ConflictException(
           "This node automatically creates or joins the swarm of the configured members "
@@ -267,12 +271,12 @@ public final class SwarmNode implements AutoCloseable {
    *     of members
    */
   public NodeIdentity init() {
-    return init(EntryOptions.DEFAULT, told.cluster());
+    return init(EntryOptions.DEFAULT, configuredSettings.cluster());
   }
 
   /** {@return the settings with which {@link #init()} creates a swarm} */
   public ClusterSpec initialSettings() {
-    return told.cluster();
+    return configuredSettings.cluster();
   }
 
   /**
@@ -290,16 +294,18 @@ public final class SwarmNode implements AutoCloseable {
   public NodeIdentity init(EntryOptions options, ClusterSpec cluster) {
     requireUnconfigured();
     return found(
-        AddressSelection.of(told.addresses()).with(options), cluster, options.availability());
+        AddressSelection.of(configuredSettings.addresses()).with(options),
+        cluster,
+        options.availability());
   }
 
   synchronized NodeIdentity found(
       AddressSelection named, ClusterSpec cluster, Availability availability) {
     requireNoMember();
     AddressSelection places = named.settle(List.of());
-    NodeSettings chosen = told.with(places.inUse(), cluster);
+    NodeSettings chosen = configuredSettings.with(places.inUse(), cluster);
     DataPlanes.requireAddress(chosen);
-    Rehearsal.end();
+    TlsWarmUp.end();
     Bootstrap bootstrap = Bootstrap.prepare(chosen);
     OwnCredentials own = new OwnCredentials(directory, bootstrap.credentials());
     Memory nobody = new Memory(chosen.hostname(), "", List.of());
@@ -333,7 +339,7 @@ public final class SwarmNode implements AutoCloseable {
       begin(fresh, () -> work.accept(fresh));
       return fresh.identity();
     } catch (RuntimeException failed) {
-      settings = told;
+      settings = configuredSettings;
       try {
         directory.clear();
       } catch (RuntimeException kept) {
@@ -405,17 +411,19 @@ public final class SwarmNode implements AutoCloseable {
     requireNoMember();
     JoinToken parsed = JoinToken.parse(token);
     List<HostPort> addresses = managers.stream().map(HostPort::parse).toList();
-    AddressSelection places = AddressSelection.of(told.addresses()).with(options).settle(managers);
-    NodeSettings chosen = told.with(places.inUse(), told.cluster());
+    AddressSelection places =
+        AddressSelection.of(configuredSettings.addresses()).with(options).settle(managers);
+    NodeSettings chosen = configuredSettings.with(places.inUse(), configuredSettings.cluster());
     DataPlanes.requireAddress(chosen);
-    Rehearsal.end();
+    TlsWarmUp.end();
     try {
       return settle(
           chosen,
           places,
-          Joining.join(chosen, parsed, addresses, role, options.availability(), this::waitFor));
+          Joining.join(
+              chosen, parsed, addresses, role, options.availability(), this::registerPendingCalls));
     } finally {
-      awaited = null;
+      pendingCalls = null;
     }
   }
 
@@ -427,9 +435,10 @@ public final class SwarmNode implements AutoCloseable {
     requireNoMember();
     try {
       AddressSelection places = named.settle(admitted.managers());
-      settle(told.with(places.inUse(), told.cluster()), places, admitted);
+      settle(
+          configuredSettings.with(places.inUse(), configuredSettings.cluster()), places, admitted);
     } finally {
-      awaited = null;
+      pendingCalls = null;
     }
   }
 
@@ -452,13 +461,13 @@ public final class SwarmNode implements AutoCloseable {
           },
           fresh -> {
             if (joined.group() != null) {
-              waitFor(fresh.calls());
-              fresh.takePart(
+              registerPendingCalls(fresh.calls());
+              fresh.awaitGroupMembership(
                   fresh.manage(ManagerGroup.enter(chosen, own, directory, joined.group())));
             }
           });
     } catch (RuntimeException failed) {
-      Joining.takeBack(chosen, joined);
+      Joining.withdraw(chosen, joined);
       throw failed;
     }
   }
@@ -467,8 +476,8 @@ public final class SwarmNode implements AutoCloseable {
    * Registers remote calls so that {@link #close()} can cancel them. Call this method before
    * waiting for the calls while holding this node's lock.
    */
-  private void waitFor(LeaderCalls calls) {
-    awaited = calls;
+  private void registerPendingCalls(LeaderCalls calls) {
+    pendingCalls = calls;
     if (closing) {
       calls.close();
     }
@@ -483,7 +492,7 @@ public final class SwarmNode implements AutoCloseable {
           "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and"
               + " join another one.");
     }
-    if (directory.memory() != null) {
+    if (directory.savedMembership() != null) {
       throw new ConflictException(
           "This node is part of a swarm, but could not continue as its member. Restart it, or use"
               + " \"docker swarm leave --force\" to end its membership.");
@@ -502,13 +511,13 @@ public final class SwarmNode implements AutoCloseable {
    */
   public synchronized void leave(boolean force) {
     requireUnconfigured();
-    if (force && member == null && (isLocked() || directory.memory() != null)) {
+    if (force && member == null && (isLocked() || directory.savedMembership() != null)) {
       // Deletes the membership data on disk without notifying a manager. The node cannot notify
       // one, because it is locked or could not rejoin its swarm.
       directory.clear();
       return;
     }
-    MemberNode leaving = require();
+    MemberNode leaving = requireMember();
     ManagerPart part = leaving.manager();
     if (part != null && !force && !leaving.isRemoved()) {
       throw new UnavailableException(
@@ -530,7 +539,7 @@ public final class SwarmNode implements AutoCloseable {
     member = null;
     leaving.close();
     directory.clear();
-    settings = told;
+    settings = configuredSettings;
   }
 
   private static boolean isLastManager(MemberNode leaving) {
@@ -538,14 +547,14 @@ public final class SwarmNode implements AutoCloseable {
     return part != null && ManagerLoss.of(part.view()).isTotal();
   }
 
-  private MemberNode require() {
+  private MemberNode requireMember() {
     MemberNode present = member;
     if (present == null && isLocked()) {
       throw LockedException.keyNeeded();
     }
-    ClusterMember cluster = configured;
+    ClusterMember cluster = clusterMember;
     if (cluster != null && (present == null || !cluster.isFormed())) {
-      throw cluster.absence();
+      throw cluster.notReadyError();
     }
     if (present == null) {
       throw new UnavailableException(
@@ -560,11 +569,11 @@ public final class SwarmNode implements AutoCloseable {
    * the only manager.
    */
   void takeOver() {
-    Recovery.takeOver(Objects.requireNonNull(require().manager()), host(), settings);
+    Recovery.takeOver(Objects.requireNonNull(requireMember().manager()), host(), settings);
   }
 
   private Host host() {
-    return require().host();
+    return requireMember().host();
   }
 
   /**
@@ -696,7 +705,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public CompletionStage<Void> rotateDataKey() {
     host();
-    return Objects.requireNonNull(require().manager()).rotateKeys();
+    return Objects.requireNonNull(requireMember().manager()).rotateKeys();
   }
 
   /**
@@ -740,7 +749,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public String backup(Path file) {
     host();
-    return Recovery.backup(Objects.requireNonNull(require().manager()).view(), file);
+    return Recovery.backup(Objects.requireNonNull(requireMember().manager()).view(), file);
   }
 
   private SwarmSecurity security() {
@@ -760,7 +769,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   @SuppressWarnings("deprecation") // Swarm.on is deprecated only for users of the library.
   public Swarm swarm() {
-    ClusterMember cluster = configured;
+    ClusterMember cluster = clusterMember;
     return Swarm.on(cluster == null ? host() : cluster.host());
   }
 
@@ -776,7 +785,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   @SuppressWarnings("deprecation") // Swarm.on is deprecated only for users of the library.
   public Swarm local() {
-    return Swarm.on(require().local());
+    return Swarm.on(requireMember().local());
   }
 
   /**
@@ -789,7 +798,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   @Deprecated(since = "0.4.0")
   public Guests.Place attach(Guests.Guest guest) {
-    return require().worker().attach(guest);
+    return requireMember().worker().attach(guest);
   }
 
   /**
@@ -801,7 +810,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   @Deprecated(since = "0.4.0")
   public void identify(Guests.Identity identity) {
-    require().worker().identify(identity);
+    requireMember().worker().identify(identity);
   }
 
   /**
@@ -835,7 +844,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public List<String> troubles() {
     MemberNode present = member;
-    ClusterMember cluster = configured;
+    ClusterMember cluster = clusterMember;
     if (present == null && (cluster == null || closing || isLocked())) {
       return List.of(isLocked() ? "this manager is locked" : "this node is in no swarm");
     }
@@ -883,7 +892,7 @@ public final class SwarmNode implements AutoCloseable {
    * @throws UnavailableException if this node is not a manager of a swarm
    */
   public String address() {
-    ManagerPart part = require().manager();
+    ManagerPart part = requireMember().manager();
     if (part == null) {
       host(); // Called only for its exception, which says that this node is a worker.
     }
@@ -906,7 +915,7 @@ public final class SwarmNode implements AutoCloseable {
    * @throws UnavailableException if this node is not in a swarm
    */
   public NodeId id() {
-    return require().identity().node();
+    return requireMember().identity().node();
   }
 
   /**
@@ -920,7 +929,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public void drain(Duration limit) {
     Check.of("SwarmNode").duration(limit, "limit").orThrow();
-    require().drain(limit);
+    requireMember().drain(limit);
   }
 
   /**
@@ -949,11 +958,11 @@ public final class SwarmNode implements AutoCloseable {
         time(),
         "swarm-" + hostname() + "-",
         () -> {
-          ClusterMember cluster = configured;
+          ClusterMember cluster = clusterMember;
           if (cluster != null) {
             cluster.stop();
           }
-          endJoin();
+          cancelJoin();
           try {
             end(limit);
           } finally {
@@ -963,9 +972,9 @@ public final class SwarmNode implements AutoCloseable {
         });
   }
 
-  private void endJoin() {
+  private void cancelJoin() {
     closing = true;
-    LeaderCalls calls = awaited;
+    LeaderCalls calls = pendingCalls;
     if (calls != null) {
       calls.close();
     }
@@ -979,7 +988,7 @@ public final class SwarmNode implements AutoCloseable {
     MemberNode present = member;
     member = null;
     if (present != null) {
-      ClusterMember cluster = configured;
+      ClusterMember cluster = clusterMember;
       present.close(limit, cluster == null ? null : cluster.host());
     }
     directory.close();

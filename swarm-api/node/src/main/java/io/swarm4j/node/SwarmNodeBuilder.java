@@ -610,7 +610,7 @@ public final class SwarmNodeBuilder {
       new FormationFile(directory).delete();
       node.resume();
       if (!node.isMember()) {
-        Rehearsal.begin(settings);
+        TlsWarmUp.begin(settings);
       }
       return node;
     } catch (RuntimeException failed) {

@@ -212,7 +212,7 @@ class SwarmNodeTest {
     manager.close();
 
     try (NodeDirectory directory = NodeDirectory.open(root.resolve("m1"))) {
-      assertThat(directory.memory().peers()).containsOnlyKeys(id.toString());
+      assertThat(directory.savedMembership().peers()).containsOnlyKeys(id.toString());
     }
   }
 

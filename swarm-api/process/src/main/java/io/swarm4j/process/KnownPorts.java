@@ -157,7 +157,9 @@ final class KnownPorts {
       return text;
     }
     String reached =
-        HOST_AND_PORT.matcher(text).replaceAll(found -> reached(origin, found, beside));
+        HOST_AND_PORT
+            .matcher(text)
+            .replaceAll(found -> translateHostAndPort(origin, found, beside));
     if (!project || shared != null) {
       // Stops after translating the host:port pairs. Host names without a port are translated only
       // for services with Docker Compose semantics, and only if each task has its own address.
@@ -201,7 +203,7 @@ final class KnownPorts {
     }
   }
 
-  private String reached(String origin, MatchResult found, boolean beside) {
+  private String translateHostAndPort(String origin, MatchResult found, boolean beside) {
     int port = found.group(1) == null ? 0 : Integer.parseInt(found.group(2));
     List<Ip> addresses = List.of();
     if (port >= 1 && port <= HIGHEST && !isImage(found.group())) {

@@ -43,7 +43,7 @@ final class ProcFs {
    * ignores. The C library reserves these two signals, and sets them to ignored in the processes
    * that it spawns.
    */
-  private static final long OF_LIBC = 0x1_8000_0000L;
+  private static final long LIBC_SIGNALS = 0x1_8000_0000L;
 
   private ProcFs() {}
 
@@ -173,7 +173,7 @@ final class ProcFs {
    */
   static boolean ignoresSignals() {
     String mask = status("self", "SigIgn");
-    return mask.isEmpty() || (Long.parseUnsignedLong(mask, 16) & ~OF_LIBC) != 0;
+    return mask.isEmpty() || (Long.parseUnsignedLong(mask, 16) & ~LIBC_SIGNALS) != 0;
   }
 
   /**

@@ -64,8 +64,8 @@ import org.slf4j.LoggerFactory;
  * to worker threads, which is why the mutable fields are volatile.
  *
  * <p>The task ends when its main process exits, and any remaining processes are then killed. Unlike
- * a real container, the task shares the host's file system and network stack, so {@link Launch}
- * rewrites the paths and addresses in its command.
+ * a real container, the task shares the host's file system and network stack, so {@link
+ * TaskLauncher} rewrites the paths and addresses in its command.
  */
 final class ProcessContainer extends SteppedContainer {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessContainer.class);
@@ -90,7 +90,7 @@ final class ProcessContainer extends SteppedContainer {
   private final Set<Integer> openedPorts = ConcurrentHashMap.newKeySet();
   private volatile ProcessImages.@Nullable Entry image;
   private volatile @Nullable TaskCgroup cgroup;
-  private volatile @Nullable Launch launch;
+  private volatile @Nullable TaskLauncher launch;
   private volatile @Nullable Process process;
   private volatile TaskExtension extension = TaskExtension.NONE;
   private volatile Consumer<Reason> progress = reason -> {};
@@ -140,7 +140,7 @@ final class ProcessContainer extends SteppedContainer {
 
   @Override
   protected CompletionStage<ContainerStatus> doStart() {
-    return work.call(this::launch).thenCompose(status -> begun(status, MAX_POLLS));
+    return work.call(this::launch).thenCompose(status -> awaitSignalReset(status, MAX_POLLS));
   }
 
   /**
@@ -149,13 +149,13 @@ final class ProcessContainer extends SteppedContainer {
    *
    * @param looks the maximum number of polls, after which the stage completes anyway
    */
-  private CompletionStage<ContainerStatus> begun(ContainerStatus status, int looks) {
-    if (looks == 0 || runtime.freshStart().isOver(status.pid())) {
+  private CompletionStage<ContainerStatus> awaitSignalReset(ContainerStatus status, int looks) {
+    if (looks == 0 || runtime.freshStart().hasResetSignals(status.pid())) {
       return CompletableFuture.completedFuture(status);
     }
     CompletableFuture<ContainerStatus> later = new CompletableFuture<>();
     loop().schedule(POLL_INTERVAL, () -> later.complete(status));
-    return later.thenCompose(same -> begun(same, looks - 1));
+    return later.thenCompose(same -> awaitSignalReset(same, looks - 1));
   }
 
   private ContainerStatus launch() throws IOException {
@@ -176,7 +176,8 @@ final class ProcessContainer extends SteppedContainer {
     Optional<TaskCgroup> group =
         runtime.limits(task().toString(), context.service().task().resources());
     cgroup = group.orElse(null);
-    Launch plan = new Launch(context, found, folder, group, runtime.freshStart(), mark, extension);
+    TaskLauncher plan =
+        new TaskLauncher(context, found, folder, group, runtime.freshStart(), mark, extension);
     launch = plan;
     List<Path> groups = group.map(TaskCgroup::folders).orElse(List.of());
     new TaskRecord(0, "", mark, groups).write(folder.disk());
@@ -208,11 +209,11 @@ final class ProcessContainer extends SteppedContainer {
    * destinations from its arguments and environment variables. The result contains those addresses,
    * and the peers of the task's open connections.
    */
-  private Map<InetSocketAddress, String> destinations(Launch plan, Process leader) {
+  private Map<InetSocketAddress, String> destinations(TaskLauncher plan, Process leader) {
     Map<InetSocketAddress, String> all =
         new HashMap<>(extension.isServerOnly() ? Map.of() : plan.destinations());
     if (leader.isAlive()) {
-      ListeningSockets.calledBy(ProcFs.sockets(runtime.tree().members(leader, mark)))
+      ListeningSockets.outgoingDestinations(ProcFs.sockets(runtime.tree().members(leader, mark)))
           .forEach(peer -> all.putIfAbsent(peer, "it has an open connection to that task"));
     }
     return all;
@@ -240,7 +241,7 @@ final class ProcessContainer extends SteppedContainer {
     Objects.requireNonNull(launch).ended();
     awaitOutput(output);
     boolean outOfMemory = group != null && group.ranOutOfMemory();
-    forgetFiles();
+    deleteSecretsAndConfigs();
     log.end();
     hasEnded(
         extension.explain(
@@ -258,9 +259,9 @@ final class ProcessContainer extends SteppedContainer {
     }
   }
 
-  private void forgetFiles() {
+  private void deleteSecretsAndConfigs() {
     try {
-      folder.forgetFiles();
+      folder.deleteSecretsAndConfigs();
     } catch (IOException failure) {
       LOG.warn(
           "the secrets and configs of task={} could not be deleted from {}",
@@ -323,7 +324,7 @@ final class ProcessContainer extends SteppedContainer {
     return work.callWithin(
         timeout,
         () -> {
-          Launch plan = launch;
+          TaskLauncher plan = launch;
           if (plan == null) {
             return false;
           }
@@ -413,7 +414,7 @@ final class ProcessContainer extends SteppedContainer {
 
   @Override
   public CompletionStage<ProbeResult> probe(Probe probe, Duration timeout) {
-    Launch plan = launch;
+    TaskLauncher plan = launch;
     if (plan == null || !isRunning()) {
       return CompletableFuture.completedFuture(new ProbeResult(false, -1, "the task does not run"));
     }
@@ -421,7 +422,7 @@ final class ProcessContainer extends SteppedContainer {
         .exceptionally(failure -> new ProbeResult(false, 1, String.valueOf(failure.getMessage())));
   }
 
-  private Callable<ProbeResult> probing(Launch plan, Probe probe, Duration timeout) {
+  private Callable<ProbeResult> probing(TaskLauncher plan, Probe probe, Duration timeout) {
     if (probe instanceof Probe.Http http) {
       InetSocketAddress own = plan.own(http.port());
       return () -> NetProbe.http(own.getAddress(), own.getPort(), http.path(), timeout);
@@ -438,7 +439,7 @@ final class ProcessContainer extends SteppedContainer {
     return () -> new ProbeResult(true, 0, "");
   }
 
-  private SideProcess beside(Launch plan) {
+  private SideProcess beside(TaskLauncher plan) {
     return new SideProcess(plan, Objects.requireNonNull(process), runtime.tree(), work);
   }
 
@@ -457,11 +458,11 @@ final class ProcessContainer extends SteppedContainer {
 
   @Override
   public Interaction exec(ExecSpec spec, ExecStreams streams) {
-    Launch plan = launch;
+    TaskLauncher plan = launch;
     if (plan == null || !isRunning()) {
       return Interaction.failed(refusal("task " + context.name() + " does not run"));
     }
-    if (!Unsupported.isOwnUser(spec.user())) {
+    if (!UnsupportedSettings.isOwnUser(spec.user())) {
       return Interaction.failed(
           refusal(
               "the process runtime cannot run commands as "
@@ -499,7 +500,7 @@ final class ProcessContainer extends SteppedContainer {
         () -> {
           Process leader = process;
           if (leader != null && isRunning()) {
-            switch (ProcessTree.plain(name)) {
+            switch (ProcessTree.signalName(name)) {
               case "STOP" -> runtime.tree().freeze(leader, mark);
               case "CONT" -> runtime.tree().thaw(leader, mark);
               case "KILL" -> runtime.tree().kill(leader, mark);
@@ -524,7 +525,7 @@ final class ProcessContainer extends SteppedContainer {
 
   @Override
   public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
-    Launch plan = launch;
+    TaskLauncher plan = launch;
     if (plan == null || !isRunning()) {
       return CompletableFuture.failedFuture(refusal("task " + context.name() + " does not run"));
     }

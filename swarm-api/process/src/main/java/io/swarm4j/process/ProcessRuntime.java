@@ -85,7 +85,7 @@ public final class ProcessRuntime implements Runtime {
   private final Cgroups cgroups;
   private final @Nullable ProcessExtension extension;
   private final NodeDescription description;
-  private final FreshStart freshStart = new FreshStart();
+  private final CommandPrefix freshStart = new CommandPrefix();
   private final ProcessTree tree = new ProcessTree();
   private final AtomicBoolean warned = new AtomicBoolean();
   private final Loop loop;
@@ -151,7 +151,7 @@ public final class ProcessRuntime implements Runtime {
 
   @Override
   public Container create(TaskContext task) {
-    Unsupported.check(task, extension != null);
+    UnsupportedSettings.check(task, extension != null);
     TaskFolder folder = data.task(task.task().id(), task.scope());
     if (extension != null) {
       folder =
@@ -190,12 +190,12 @@ public final class ProcessRuntime implements Runtime {
   public CompletionStage<List<Container>> recover() {
     return work.call(
         () -> {
-          data.clear(tree, present());
+          data.clear(tree, openTaskIds());
           return List.<Container>of();
         });
   }
 
-  private Set<String> present() {
+  private Set<String> openTaskIds() {
     return containers.tasks().stream().map(TaskId::toString).collect(Collectors.toSet());
   }
 
@@ -233,7 +233,7 @@ public final class ProcessRuntime implements Runtime {
     return tree;
   }
 
-  FreshStart freshStart() {
+  CommandPrefix freshStart() {
     return freshStart;
   }
 

@@ -49,7 +49,7 @@ final class ProcessTree {
 
   private static final String OTHER_USER = "; they may belong to another user";
 
-  private final AtomicLong asked = new AtomicLong();
+  private final AtomicLong scanRequests = new AtomicLong();
   private final Object scanning = new Object();
   private long scannedFor;
   private List<MarkedProcess> scanned = List.of();
@@ -64,7 +64,7 @@ final class ProcessTree {
     String script = "kill -s \"$1\" -- \"-$2\" 2>/dev/null || kill -s \"$1\" \"$2\"";
     try {
       ProcessBuilder kill =
-          new ProcessBuilder("sh", "-c", script, "sh", plain(signal), pid)
+          new ProcessBuilder("sh", "-c", script, "sh", signalName(signal), pid)
               .redirectErrorStream(true);
       if (Subprocess.run(kill, "", Duration.ofSeconds(KILL_SECONDS)).exitCode() != 0) {
         end(leader, signal);
@@ -86,7 +86,7 @@ final class ProcessTree {
   }
 
   /** Returns the name of a signal in upper case and without the prefix {@code SIG}. */
-  static String plain(String signal) {
+  static String signalName(String signal) {
     String upper = signal.toUpperCase(Locale.ROOT);
     return upper.startsWith("SIG") ? upper.substring("SIG".length()) : upper;
   }
@@ -261,10 +261,10 @@ final class ProcessTree {
    * callers share one scan.
    */
   private List<MarkedProcess> scan() {
-    long mine = asked.incrementAndGet();
+    long mine = scanRequests.incrementAndGet();
     synchronized (scanning) {
       if (scannedFor < mine) {
-        scannedFor = asked.get();
+        scannedFor = scanRequests.get();
         scanned = new ArrayList<>(ProcFs.processes(true));
       }
       return scanned;

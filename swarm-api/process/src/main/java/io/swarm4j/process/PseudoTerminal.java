@@ -46,7 +46,7 @@ final class PseudoTerminal {
   static PseudoTerminal ofThisMachine() throws IOException, InterruptedException {
     for (String folder : List.of("/usr/bin", "/bin", "/usr/local/bin")) {
       Path file = Path.of(folder, "script");
-      if (Files.isExecutable(file) && isFit(output(file.toString(), "--version"))) {
+      if (Files.isExecutable(file) && isSupportedVersion(output(file.toString(), "--version"))) {
         return new PseudoTerminal(file);
       }
     }
@@ -62,7 +62,7 @@ final class PseudoTerminal {
    * Returns whether the given output of {@code script --version} indicates util-linux 2.35 or
    * later.
    */
-  static boolean isFit(String version) {
+  static boolean isSupportedVersion(String version) {
     Matcher found = VERSION.matcher(version);
     return found.find()
         && (Integer.parseInt(found.group(1)) > 2

@@ -29,7 +29,7 @@ final class SideProcess {
   private static final int KILLED = 137;
   private static final long LAST_OUTPUT_SECONDS = 2;
 
-  private final Launch launch;
+  private final TaskLauncher launch;
   private final Process leader;
   private final ProcessTree tree;
   private final BlockingWork work;
@@ -40,7 +40,7 @@ final class SideProcess {
    *
    * @param leader the task's main process
    */
-  SideProcess(Launch launch, Process leader, ProcessTree tree, BlockingWork work) {
+  SideProcess(TaskLauncher launch, Process leader, ProcessTree tree, BlockingWork work) {
     this.launch = launch;
     this.leader = leader;
     this.tree = tree;
@@ -54,7 +54,8 @@ final class SideProcess {
    */
   Interaction start(ExecSpec spec, ExecStreams streams, Loop loop) {
     TerminalWindow window = new TerminalWindow(loop, work);
-    CompletableFuture<Integer> code = work.callUntilDone(() -> run(spec, streams, window::shows));
+    CompletableFuture<Integer> code =
+        work.callUntilDone(() -> run(spec, streams, window::commandStarted));
     Runnable end = () -> code.complete(KILLED);
     return Interaction.of(code.minimalCompletionStage(), window::resize, end);
   }
@@ -64,7 +65,7 @@ final class SideProcess {
       throws IOException, InterruptedException {
     List<String> command = spec.command();
     PseudoTerminal terminal = spec.tty() ? PseudoTerminal.ofThisMachine() : null;
-    Optional<ProcessBuilder> builder = launch.beside(spec, terminal);
+    Optional<ProcessBuilder> builder = launch.auxiliaryCommand(spec, terminal);
     if (builder.isEmpty()) {
       String text = "no such command: " + String.join(" ", command) + "\n";
       streams.stderr().write(text.getBytes(StandardCharsets.UTF_8));

@@ -23,7 +23,7 @@ record TaskCgroup(List<Path> folders) {
    * Returns the {@code cgroup.procs} files to which a process writes its pid in order to join the
    * groups.
    */
-  List<Path> entrances() {
+  List<Path> procsFiles() {
     return folders.stream().map(folder -> folder.resolve("cgroup.procs")).toList();
   }
 

@@ -88,13 +88,13 @@ record TaskFolder(Path disk, Path memory, Path volumes) {
   }
 
   /** Deletes the task's secret and config files. Idempotent. */
-  void forgetFiles() throws IOException {
+  void deleteSecretsAndConfigs() throws IOException {
     Folders.delete(memory);
   }
 
   /** Deletes the task's folders, but not its volumes. Idempotent. */
   void delete() throws IOException {
-    forgetFiles();
+    deleteSecretsAndConfigs();
     Folders.delete(disk);
   }
 }

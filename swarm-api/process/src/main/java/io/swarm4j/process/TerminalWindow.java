@@ -34,7 +34,7 @@ final class TerminalWindow {
    * Records the process that now runs in the terminal. If a terminal size was requested before the
    * process started, that size is applied now.
    */
-  void shows(Process started) {
+  void commandStarted(Process started) {
     process = started;
     if (wanted != null) {
       attempt();

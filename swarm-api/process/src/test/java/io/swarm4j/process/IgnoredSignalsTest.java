@@ -78,7 +78,8 @@ class IgnoredSignalsTest {
     // The higher bits are signals of the C library.
     assertThat(outputWithIgnoredSignals(look)).endsWith("4207");
 
-    List<List<String>> present = FreshStart.RESETS.stream().filter(FreshStart::works).toList();
+    List<List<String>> present =
+        CommandPrefix.RESETS.stream().filter(CommandPrefix::works).toList();
 
     assertThat(present).isNotEmpty();
     for (List<String> means : present) {

@@ -508,9 +508,9 @@ class ProcessRuntimeTest {
 
   @Test
   void onlyTheScriptOfANewEnoughUtilLinuxMakesTerminals() {
-    assertThat(PseudoTerminal.isFit("script from util-linux 2.38.1")).isTrue();
-    assertThat(PseudoTerminal.isFit("script from util-linux 2.34")).isFalse();
-    assertThat(PseudoTerminal.isFit("script: illegal option -- -")).isFalse();
+    assertThat(PseudoTerminal.isSupportedVersion("script from util-linux 2.38.1")).isTrue();
+    assertThat(PseudoTerminal.isSupportedVersion("script from util-linux 2.34")).isFalse();
+    assertThat(PseudoTerminal.isSupportedVersion("script: illegal option -- -")).isFalse();
   }
 
   @Test

@@ -42,7 +42,7 @@ final class AdmissionOptions {
   private List<String> opened = List.of();
 
   /** Returns the admission hook for the selected profile, or empty if the profile is turned off. */
-  Optional<Admission> link() {
+  Optional<Admission> hook() {
     Admission.Restricted profile = Admission.restricted().allowing(opened.toArray(String[]::new));
     return switch (reach) {
       case NONE -> Optional.empty();

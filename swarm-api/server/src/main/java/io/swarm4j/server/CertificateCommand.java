@@ -36,7 +36,7 @@ final class CertificateCommand {
    * The options that select a scope. The default scope must be requested explicitly, so that an
    * omitted option or an unset shell variable never selects it.
    */
-  static final class Where {
+  static final class ScopeSelection {
     @Option(
         names = "--scope",
         paramLabel = "SCOPE",
@@ -70,7 +70,7 @@ final class CertificateCommand {
               + " be used as DOCKER_CERT_PATH.")
   void issue(
       @Mixin NodeSocket node,
-      @ArgGroup(multiplicity = "1") Where where,
+      @ArgGroup(multiplicity = "1") ScopeSelection where,
       @Parameters(
               paramLabel = "NAME",
               description =
@@ -116,7 +116,7 @@ final class CertificateCommand {
   }
 
   @Command(name = "ls", description = "Lists the certificates of a scope.")
-  void list(@Mixin NodeSocket node, @ArgGroup(multiplicity = "1") Where where) {
+  void list(@Mixin NodeSocket node, @ArgGroup(multiplicity = "1") ScopeSelection where) {
     print(node.ask("GET", "certificates?" + where.query()));
   }
 
@@ -126,7 +126,7 @@ final class CertificateCommand {
           "Revokes client certificates, and closes the streams that were opened with them.")
   void revoke(
       @Mixin NodeSocket node,
-      @ArgGroup(multiplicity = "1") Where where,
+      @ArgGroup(multiplicity = "1") ScopeSelection where,
       @Parameters(
               paramLabel = "NAME",
               description =
@@ -136,7 +136,7 @@ final class CertificateCommand {
     print(revoked(node, where, name));
   }
 
-  private static String revoked(NodeSocket node, Where where, String name) {
+  private static String revoked(NodeSocket node, ScopeSelection where, String name) {
     return node.ask("POST", "certificates/revoke?" + where.query() + "&" + parameter("name", name));
   }
 

@@ -260,7 +260,7 @@ public class NodeCommand implements Callable<Integer> {
 
   /** The work that runs after the node has started and before it is closed. */
   interface WhileRunning {
-    void accept(SwarmNode node, EndSignal signal) throws Exception;
+    void accept(SwarmNode node, ShutdownSignal signal) throws Exception;
   }
 
   @Override
@@ -269,10 +269,10 @@ public class NodeCommand implements Callable<Integer> {
     run(
         (node, signal) -> {
           runtime.warning(images).ifPresent(out::println);
-          if (!Systemd.keepsOutput()) {
+          if (!Systemd.writesToJournal()) {
             out.println("Ctrl-C stops this node; it remains a member.");
           }
-          Systemd.tellReady(out);
+          Systemd.notifyReady(out);
           signal.await();
           drain(node);
         });
@@ -291,7 +291,7 @@ public class NodeCommand implements Callable<Integer> {
     if (started == null) {
       return;
     }
-    try (EndSignal signal = new EndSignal();
+    try (ShutdownSignal signal = new ShutdownSignal();
         SwarmNode node = started) {
       signal.interruptBy(node::close);
       enter(node);
@@ -367,7 +367,7 @@ public class NodeCommand implements Callable<Integer> {
     } else if (entry != null && entry.init) {
       node.init();
       announce(node);
-      tellHowOthersJoin(node);
+      printJoinInstructions(node);
     } else if (entry != null && entry.join != null) {
       node.join(
           SecretArgument.read(entry.join.get(0), SecretArgument.JOIN_TOKEN, System.getenv()),
@@ -393,8 +393,8 @@ public class NodeCommand implements Callable<Integer> {
         is.name().toLowerCase(Locale.ROOT));
   }
 
-  private void tellHowOthersJoin(SwarmNode node) {
-    if (engine != null && (Systemd.keepsOutput() || Image.runsThisProcess())) {
+  private void printJoinInstructions(SwarmNode node) {
+    if (engine != null && (Systemd.writesToJournal() || Image.runsThisProcess())) {
       out.println(
           "to add a node, get a token from 'docker swarm join-token worker' or 'docker swarm"
               + " join-token manager'");

@@ -128,7 +128,7 @@ final class RuntimeOptions {
   void applyTo(
       SwarmNodeBuilder builder, Path data, JvmImages images, @Nullable SwarmSocket socket) {
     builder.images(images);
-    admission.link().ifPresent(builder::admission);
+    admission.hook().ifPresent(builder::admission);
     EngineAddress engine = engine(images);
     if (dataPlane == DataPlaneKind.KERNEL) {
       builder.runtime(

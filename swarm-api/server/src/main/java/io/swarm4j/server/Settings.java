@@ -200,7 +200,7 @@ final class Settings implements IParameterPreprocessor {
       OptionSpec option = known.get(name);
       Integer earlier = seen.putIfAbsent(name, i + 1);
       if (equals < 0) {
-        faults.add(place + ": expected NAME = VALUE" + meant(line, known.keySet()));
+        faults.add(place + ": expected NAME = VALUE" + suggestion(line, known.keySet()));
       } else if (option == null) {
         faults.add(
             place
@@ -208,7 +208,7 @@ final class Settings implements IParameterPreprocessor {
                 + (name.matches(PLAIN_NAME) ? name : Disclosure.HIDDEN)
                 + "'; the known settings are "
                 + String.join(", ", known.keySet())
-                + meant(name, known.keySet()));
+                + suggestion(name, known.keySet()));
       } else if (earlier != null) {
         faults.add(
             place
@@ -232,7 +232,7 @@ final class Settings implements IParameterPreprocessor {
    * Returns a "did you mean" hint with the known setting that is closest to the start of the line,
    * or an empty string. The line itself is not quoted, because it may contain a secret.
    */
-  private static String meant(String line, Set<String> known) {
+  private static String suggestion(String line, Set<String> known) {
     String word =
         line.replaceFirst("(?i)^(export\\s+)?(SWARM_|swarm4j\\.)?([\\w.-]*)(?s:.*)", "$3");
     return Nearest.setting(word, known)

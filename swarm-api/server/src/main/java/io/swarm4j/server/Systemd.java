@@ -18,7 +18,7 @@ final class Systemd {
    * Returns whether the standard output of this process goes to the systemd journal, where it is
    * stored and other users may read it.
    */
-  static boolean keepsOutput() {
+  static boolean writesToJournal() {
     String journal = System.getenv("JOURNAL_STREAM");
     if (journal == null) {
       return false;
@@ -38,7 +38,7 @@ final class Systemd {
    * Notifies systemd that the node is ready, if the node runs in a unit with {@code Type=notify}.
    * Does nothing otherwise.
    */
-  static void tellReady(PrintStream out) {
+  static void notifyReady(PrintStream out) {
     if (System.getenv("NOTIFY_SOCKET") == null) {
       return;
     }

@@ -93,7 +93,7 @@ final class UpCommand implements Callable<Integer> {
       EngineApi.check(engine);
     }
     TemporaryFolder.sweep(runtime.engine(JvmImages.NONE));
-    try (EndSignal signal = new EndSignal();
+    try (ShutdownSignal signal = new ShutdownSignal();
         TemporaryFolder folder = data == null ? TemporaryFolder.create() : null) {
       run(stack, byImage, folder == null ? Objects.requireNonNull(data) : folder.path(), signal);
     }
@@ -108,7 +108,7 @@ final class UpCommand implements Callable<Integer> {
   }
 
   private void run(
-      @Nullable Stack stack, Map<String, Program> programs, Path directory, EndSignal signal)
+      @Nullable Stack stack, Map<String, Program> programs, Path directory, ShutdownSignal signal)
       throws Exception {
     SwarmNodeBuilder builder =
         SwarmNode.builder(directory).listen("127.0.0.1:0").publishOnLocalhost(true);
@@ -134,7 +134,7 @@ final class UpCommand implements Callable<Integer> {
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
         // Do not deploy the stack if the user has already requested a shutdown. The request may
         // have arrived during startup, when there was no node to close yet.
-        if (stack != null && !signal.isAsked()) {
+        if (stack != null && !signal.isRequested()) {
           StackLaunch launch =
               new StackLaunch(node.swarm(), out, TIMEOUT, UnaryOperator.identity());
           launch.announce(stack, launch.deploy(stack).behind(), List.of());
@@ -143,7 +143,7 @@ final class UpCommand implements Callable<Integer> {
         signal.await();
       }
     } catch (UnavailableException closed) {
-      if (!signal.isAsked()) {
+      if (!signal.isRequested()) {
         throw closed;
       }
     }

@@ -58,7 +58,7 @@ final class WarmUp {
    * that runtime. No real Docker Engine is needed. The worker node connects to {@code first}
    * instead, which serves the same API.
    */
-  private void addWorker(SwarmNode first, EndSignal unused) throws Exception {
+  private void addWorker(SwarmNode first, ShutdownSignal unused) throws Exception {
     String settings =
         "docker-host = unix://" + socket("m1").toUri().getRawPath() + join(first, NodeRole.WORKER);
     run("w1", settings, (node, signal) -> {});
@@ -86,7 +86,7 @@ final class WarmUp {
     }
   }
 
-  private void addManager(SwarmNode first, EndSignal unused) throws Exception {
+  private void addManager(SwarmNode first, ShutdownSignal unused) throws Exception {
     run("m2", "runtime = process" + join(first, NodeRole.MANAGER), (node, signal) -> {});
   }
 

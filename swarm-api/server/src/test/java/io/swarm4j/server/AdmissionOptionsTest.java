@@ -37,7 +37,7 @@ class AdmissionOptionsTest {
   })
   void theProfileAppliesWhereTheSettingSays(String flags, boolean inDefault, boolean inScope) {
     SimulatedSwarm.Builder builder = SimulatedSwarm.builder().managers(1).workers(0);
-    of(flags).link().ifPresent(builder::admission);
+    of(flags).hook().ifPresent(builder::admission);
     try (SimulatedSwarm sim = builder.start()) {
       assertThat(refusesPriorities(sim.swarm())).isEqualTo(inDefault);
       assertThat(refusesPriorities(sim.swarm().scopes().create("acme", ScopeQuota.NONE)))
@@ -48,7 +48,7 @@ class AdmissionOptionsTest {
   @Test
   void aWrongValueIsRefused() {
     assertThatThrownBy(() -> of("--restricted=yes")).hasMessageContaining("scopes, all, none");
-    assertThatThrownBy(() -> of("--restricted-allow=mounts").link())
+    assertThatThrownBy(() -> of("--restricted-allow=mounts").hook())
         .hasMessageContaining("'mounts' does not exist");
   }
 }

@@ -121,7 +121,7 @@ final class BeanWorkers
   public void afterSingletonsInstantiated() {
     PropertyCheck properties = new PropertyCheck(context.getEnvironment());
     if (hasMember(beans)) {
-      properties.refuseInCluster();
+      properties.rejectUnknownClusterProperties();
     }
     properties.warn();
     List<WorkerMethod> methods = methods();

@@ -37,7 +37,7 @@ final class PropertyCheck {
           .toList();
 
   private final Map<String, Unread> unread = new LinkedHashMap<>();
-  private final Set<Unread> lostMembers = new LinkedHashSet<>();
+  private final Set<Unread> misplacedMembers = new LinkedHashSet<>();
 
   /**
    * A property that has no effect because nothing reads it.
@@ -72,7 +72,7 @@ final class PropertyCheck {
             unread.putIfAbsent(found.name, found);
             boolean ours = found.name.matches("(spring\\.(.*\\.)?)?" + ROOT + "\\..*");
             if (ours && namesOtherMembers(found, name, source, environment)) {
-              lostMembers.add(found);
+              misplacedMembers.add(found);
             }
           }
         }
@@ -126,7 +126,7 @@ final class PropertyCheck {
       String word = words.get(i);
       if (word.equals("swarm") || Nearest.of(word, List.of(ROOT)).isPresent()) {
         String key = String.join(".", words.subList(i + 1, words.size()));
-        boolean bound = i == 0 && Nearest.letters(word).equals(ROOT);
+        boolean bound = i == 0 && Nearest.normalize(word).equals(ROOT);
         return KNOWN.stream()
             .filter(known -> !bound && known.startsWith(CLUSTER) && binds(key, known, fromSystem))
             .findFirst()
@@ -170,7 +170,7 @@ final class PropertyCheck {
    * Fails the start if there is an unknown property under {@code swarm4j.cluster}, because such a
    * mistake could leave a member running outside its cluster.
    */
-  void refuseInCluster() {
+  void rejectUnknownClusterProperties() {
     refuse(
         unread.values().stream()
             .filter(each -> !each.fromSystem && each.name.startsWith(ROOT + "." + CLUSTER)),
@@ -182,9 +182,9 @@ final class PropertyCheck {
    * before a standalone swarm starts. Such a property shows that the application was meant to join
    * a cluster instead.
    */
-  void refuseWhenAlone() {
+  void rejectMisplacedMembers() {
     refuse(
-        lostMembers.stream().filter(each -> !each.name.startsWith(ROOT + "." + CLUSTER)),
+        misplacedMembers.stream().filter(each -> !each.name.startsWith(ROOT + "." + CLUSTER)),
         " As it is, each copy of the application would be a swarm of its own, and run all singletons.");
   }
 

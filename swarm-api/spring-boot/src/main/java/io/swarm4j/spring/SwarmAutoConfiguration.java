@@ -56,7 +56,7 @@ public class SwarmAutoConfiguration {
     if (!BeanWorkers.hasMember(beans)) {
       beans
           .getBeanProvider(ConfigurableEnvironment.class)
-          .ifUnique(environment -> new PropertyCheck(environment).refuseWhenAlone());
+          .ifUnique(environment -> new PropertyCheck(environment).rejectMisplacedMembers());
     }
     Swarm.Builder builder =
         Swarm.builder()

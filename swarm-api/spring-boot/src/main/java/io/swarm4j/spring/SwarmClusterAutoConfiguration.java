@@ -104,7 +104,7 @@ class SwarmClusterAutoConfiguration {
       ListableBeanFactory beans,
       BeanWorkers lifecycle,
       ObjectProvider<Consumer<SwarmNodeBuilder>> customizers) {
-    new PropertyCheck(beans.getBean(Environment.class)).refuseInCluster();
+    new PropertyCheck(beans.getBean(Environment.class)).rejectUnknownClusterProperties();
     check(swarm, cluster);
     if (beans.getBeanNamesForType(SwarmCustomizer.class).length > 0) {
       LoggerFactory.getLogger(SwarmClusterAutoConfiguration.class)

@@ -129,7 +129,7 @@ public final class ListeningSockets {
    * Returns the remote addresses of the outgoing connections among the sockets with the given
    * inodes. Connections that one of these sockets has accepted are excluded. This method blocks.
    */
-  public static Set<InetSocketAddress> calledBy(Set<String> inodes) {
+  public static Set<InetSocketAddress> outgoingDestinations(Set<String> inodes) {
     Set<Integer> listening = new HashSet<>();
     Map<InetSocketAddress, Integer> localPorts = new HashMap<>();
     for (Path table : TABLES) {

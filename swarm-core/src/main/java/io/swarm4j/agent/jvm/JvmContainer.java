@@ -92,7 +92,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   private final AtomicInteger probesRunning = new AtomicInteger();
   private volatile @Nullable Entry image;
   private volatile @Nullable LiveTask live;
-  private volatile BooleanSupplier held = () -> true;
+  private volatile BooleanSupplier leaseHeld = () -> true;
   private volatile Consumer<String> onLinger = why -> {};
   private volatile Consumer<Reason> onProgress = reason -> {};
 
@@ -159,7 +159,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
 
   @Override
   public void runUnder(TaskLease lease) {
-    held = lease::isHeld;
+    leaseHeld = lease::isHeld;
   }
 
   @Override
@@ -174,7 +174,16 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
             time, threadName, new ThreadOwnership(entryPoints, context.service().isFenced()));
     LiveTask started =
         new LiveTask(
-            context, args(), ports, log, time, threads, held, work, this::lingers, this::hasEnded);
+            context,
+            args(),
+            ports,
+            log,
+            time,
+            threads,
+            leaseHeld,
+            work,
+            this::lingers,
+            this::hasEnded);
     live = started;
     CompletableFuture<@Nullable Void> serving = started.start(code);
     Timer patience = loop().schedule(LISTEN_LIMIT, () -> serving.complete(null));
@@ -263,7 +272,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
         .execute(
             () -> {
               lingers = true;
-              leaveBehind();
+              abandonIfLingering();
             });
   }
 
@@ -276,11 +285,11 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
         .execute(
             () -> {
               abandoned = true;
-              leaveBehind();
+              abandonIfLingering();
             });
   }
 
-  private void leaveBehind() {
+  private void abandonIfLingering() {
     LiveTask task = live;
     if (lingers && abandoned && task != null) {
       lingers = false;
@@ -438,7 +447,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
       return answer(own.getAsBoolean(), "callback " + name);
     }
     if (name.equals(JvmTask.SELF)) {
-      return answer(task.complaint().isEmpty(), task.complaint());
+      return answer(task.unhealthyReason().isEmpty(), task.unhealthyReason());
     }
     HealthCallback registered = prepared().callbacks().get(name);
     HealthCallback found = registered != null ? registered : runtime.callback(name);

@@ -56,7 +56,7 @@ final class JvmShell {
   static Optional<String> firstUnknown(String line, Set<String> commands) {
     List<String> command = new ArrayList<>();
     for (Word word : words(line)) {
-      if (!word.isJoint()) {
+      if (!word.isOperator()) {
         command.add(word.text);
         continue;
       }
@@ -70,12 +70,12 @@ final class JvmShell {
   }
 
   /** Runs a command line and returns the exit code of the last command that ran. */
-  int line(String line) throws Exception {
+  int runLine(String line) throws Exception {
     int code = 0;
     String joint = ";";
     List<String> words = new ArrayList<>();
     for (Word word : words(line)) {
-      if (!word.isJoint()) {
+      if (!word.isOperator()) {
         words.add(word.text);
         continue;
       }
@@ -111,7 +111,7 @@ final class JvmShell {
       return command.run(task, args, streams);
     }
     if (SHELLS.contains(name)) {
-      return args.size() == 2 && args.get(0).equals("-c") ? line(args.get(1)) : unknown(name);
+      return args.size() == 2 && args.get(0).equals("-c") ? runLine(args.get(1)) : unknown(name);
     }
     return switch (name) {
       case "true", ":" -> 0;
@@ -137,7 +137,7 @@ final class JvmShell {
   }
 
   private record Word(String text, boolean quoted) {
-    boolean isJoint() {
+    boolean isOperator() {
       return !quoted && (text.equals("||") || text.equals("&&") || text.equals(";"));
     }
   }

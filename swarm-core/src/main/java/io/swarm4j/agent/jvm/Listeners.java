@@ -38,7 +38,7 @@ final class Listeners {
    * machine without power sends nothing to its clients. The sockets are therefore kept open,
    * because the operating system would notify the clients of a close.
    */
-  private volatile @Nullable Belongings silence;
+  private volatile @Nullable OwnedResources silence;
 
   /**
    * Creates the listeners of a task that has not opened any port yet.
@@ -127,7 +127,7 @@ final class Listeners {
    * the task has ended, until the returned handle is closed.
    */
   AutoCloseable silence() {
-    Belongings kept = new Belongings(task.name());
+    OwnedResources kept = new OwnedResources(task.name());
     silence = kept;
     connections.forEach(connection -> kept.own(connection.silence()));
     return () -> {
@@ -144,7 +144,7 @@ final class Listeners {
    * never answer, so that connection attempts time out.
    */
   void end() {
-    Belongings kept = silence;
+    OwnedResources kept = silence;
     if (shared != null) {
       assigned.forEach(shared::closed);
     } else if (kept != null && !assigned.isEmpty()) {
@@ -168,7 +168,7 @@ final class Listeners {
       while (true) {
         ServedSocket socket = server.accept();
         connections.add(socket);
-        Belongings kept = silence;
+        OwnedResources kept = silence;
         if (kept == null) {
           task.own(socket);
           task.spawn(() -> handle(socket, handler));

@@ -62,17 +62,17 @@ final class LiveTask implements JvmTask {
   private static final int MAX_RESULT_BYTES = 16 * 1024;
 
   /** The signals that terminate a process unless it handles them. */
-  private static final Set<String> ENDING = Set.of("INT", "QUIT", "TERM");
+  private static final Set<String> TERMINATING_SIGNALS = Set.of("INT", "QUIT", "TERM");
 
   /** The signals that suspend a process unless it handles them. */
-  private static final Set<String> FREEZING = Set.of("TSTP", "TTIN", "TTOU");
+  private static final Set<String> SUSPENDING_SIGNALS = Set.of("TSTP", "TTIN", "TTOU");
 
   private static final Map<String, String> NUMBERED =
       Map.of("1", "HUP", "2", "INT", "3", "QUIT", "9", "KILL", "15", "TERM", "19", "STOP");
 
   private final TaskContext context;
   private final List<String> args;
-  private final BooleanSupplier held;
+  private final BooleanSupplier leaseHeld;
   private final Executor work;
   private final Consumer<String> lingering;
   private final Consumer<Exit> ended;
@@ -85,7 +85,7 @@ final class LiveTask implements JvmTask {
   private final PayloadFiles files;
   private final Listeners listeners;
   private final Peers peers;
-  private final Belongings belongings;
+  private final OwnedResources resources;
   private final TaskThreads threads;
   private final Teardown teardown;
   private @Nullable Thread main;
@@ -94,13 +94,13 @@ final class LiveTask implements JvmTask {
   private String unhealthy = "";
   private boolean stopping;
   private boolean awaitsStop;
-  private boolean over;
+  private boolean finished;
 
   /**
    * Creates a task that has not been started yet.
    *
    * @param awaitedPorts the ports on which the task must listen before it counts as serving
-   * @param held reports whether the node's lease to run the task is still valid. It is polled,
+   * @param leaseHeld reports whether the node's lease to run the task is still valid. It is polled,
    *     because the request to stop the task may arrive late after the lease has expired
    * @param work the executor that runs the blocking steps of stopping the task
    * @param lingering receives a description of the threads that keep the task from ending
@@ -113,7 +113,7 @@ final class LiveTask implements JvmTask {
       TaskLog log,
       Time time,
       TaskThreads threads,
-      BooleanSupplier held,
+      BooleanSupplier leaseHeld,
       Executor work,
       Consumer<String> lingering,
       Consumer<Exit> ended) {
@@ -121,12 +121,12 @@ final class LiveTask implements JvmTask {
     this.files = new PayloadFiles(context);
     this.listeners = new Listeners(this, context, awaitedPorts);
     this.peers = new Peers(context);
-    this.belongings = new Belongings(context.name());
+    this.resources = new OwnedResources(context.name());
     this.threads = threads;
-    this.teardown = new Teardown(context.name(), time, threads, belongings);
+    this.teardown = new Teardown(context.name(), time, threads, resources);
     this.args = args;
     this.stdio = new TaskStdio(log);
-    this.held = held;
+    this.leaseHeld = leaseHeld;
     this.work = work;
     this.lingering = lingering;
     this.ended = ended;
@@ -140,7 +140,7 @@ final class LiveTask implements JvmTask {
    */
   CompletableFuture<@Nullable Void> start(JvmImage code) {
     synchronized (lock) {
-      main = spawn(() -> decide(run(code)));
+      main = spawn(() -> setOutcome(run(code)));
     }
     return listeners.serving();
   }
@@ -165,7 +165,7 @@ final class LiveTask implements JvmTask {
   /**
    * Sets the outcome of the task and starts the teardown, unless an outcome has already been set.
    */
-  private void decide(Exit plain) {
+  private void setOutcome(Exit plain) {
     Exit exit;
     synchronized (lock) {
       exit = plain.code() == 0 ? new Exit(0, false, "", plain.reason(), result) : plain;
@@ -196,10 +196,10 @@ final class LiveTask implements JvmTask {
 
   private void end(Exit exit) {
     synchronized (lock) {
-      if (over) {
+      if (finished) {
         return;
       }
-      over = true;
+      finished = true;
     }
     listeners.serving().complete(null);
     listeners.end();
@@ -221,7 +221,7 @@ final class LiveTask implements JvmTask {
       if (hooks.isEmpty()) {
         wakeMain();
       } else {
-        teardown.clean(
+        teardown.startCleanup(
             () -> {
               hooks.forEach(Runnable::run);
               wakeMain();
@@ -256,7 +256,7 @@ final class LiveTask implements JvmTask {
   void kill() {
     synchronized (lock) {
       teardown.kill();
-      decide(new Exit(KILLED, false, ""));
+      setOutcome(new Exit(KILLED, false, ""));
     }
   }
 
@@ -267,14 +267,14 @@ final class LiveTask implements JvmTask {
   void abandon() {
     Exit exit;
     synchronized (lock) {
-      if (over) {
+      if (finished) {
         return;
       }
       exit = outcome;
     }
     String left = teardown.describe();
     if (!left.isEmpty()) {
-      threads.leaveBehind(context.task());
+      threads.markAbandoned(context.task());
       LOG.warn(
           "task={} is left behind, because its runtime is closed while its threads still run: {}",
           name(),
@@ -322,7 +322,7 @@ final class LiveTask implements JvmTask {
    * Returns the reason that the task's code passed to {@link #unhealthy}, or an empty string if the
    * task is healthy.
    */
-  String complaint() {
+  String unhealthyReason() {
     synchronized (lock) {
       return unhealthy;
     }
@@ -457,7 +457,7 @@ final class LiveTask implements JvmTask {
   public boolean stopping() {
     synchronized (lock) {
       unwindIfKilled();
-      return stopping || !held.getAsBoolean();
+      return stopping || !leaseHeld.getAsBoolean();
     }
   }
 
@@ -473,7 +473,9 @@ final class LiveTask implements JvmTask {
    * the code from mistaking a kill for an orderly stop and running its cleanup.
    */
   private void unwindIfKilled() {
-    if (teardown.isKilled() && threads.isCurrent() && !teardown.cleans(Thread.currentThread())) {
+    if (teardown.isKilled()
+        && threads.isCurrent()
+        && !teardown.isCleanupThread(Thread.currentThread())) {
       throw new ExitSignal(KILLED);
     }
   }
@@ -536,7 +538,7 @@ final class LiveTask implements JvmTask {
     if (name.equals("KILL")) {
       kill();
       return;
-    } else if (name.equals("STOP") || (hooks.isEmpty() && FREEZING.contains(name))) {
+    } else if (name.equals("STOP") || (hooks.isEmpty() && SUSPENDING_SIGNALS.contains(name))) {
       String text =
           "task "
               + name()
@@ -544,7 +546,7 @@ final class LiveTask implements JvmTask {
               + name
               + " needs a task that is a process or a container";
       throw new TaskFailure(new Reason.StartFailed(text), text);
-    } else if (hooks.isEmpty() && ENDING.contains(name)) {
+    } else if (hooks.isEmpty() && TERMINATING_SIGNALS.contains(name)) {
       stop();
     }
     hooks.forEach(this::spawn);
@@ -569,7 +571,7 @@ final class LiveTask implements JvmTask {
 
   @Override
   public <T extends AutoCloseable> T own(T resource) {
-    belongings.own(resource);
+    resources.own(resource);
     return resource;
   }
 
@@ -578,7 +580,7 @@ final class LiveTask implements JvmTask {
    * task ends.
    */
   void disown(AutoCloseable closed) {
-    belongings.disown(closed);
+    resources.disown(closed);
   }
 
   @Override
@@ -640,7 +642,7 @@ final class LiveTask implements JvmTask {
 
   @Override
   public void exit(int code) {
-    decide(new Exit(code, false, ""));
+    setOutcome(new Exit(code, false, ""));
     throw new ExitSignal(code);
   }
 }

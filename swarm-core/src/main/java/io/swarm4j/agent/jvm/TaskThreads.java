@@ -55,7 +55,7 @@ final class TaskThreads {
    * @param idle the remaining threads, apart from those that the whole JVM shares
    * @param claimed the subset of {@code working} that was not started through {@link #spawn}
    */
-  record Census(List<Thread> working, List<Thread> idle, List<Thread> claimed) {}
+  record Snapshot(List<Thread> working, List<Thread> idle, List<Thread> claimed) {}
 
   /** Starts a thread that belongs to the task. */
   synchronized Thread spawn(Runnable work) {
@@ -83,19 +83,19 @@ final class TaskThreads {
   /** Checks whether the calling thread is one of the task's threads. */
   boolean isCurrent() {
     Thread current = Thread.currentThread();
-    return group.parentOf(current.getThreadGroup()) && !ThreadOwnership.servesTheJvm(current);
+    return group.parentOf(current.getThreadGroup()) && !ThreadOwnership.isSharedByJvm(current);
   }
 
   /**
    * Takes a snapshot of the live threads in the task's thread group. The snapshot separates the
    * threads that keep the task from ending from those that are idle.
    */
-  Census census() {
+  Snapshot snapshot() {
     List<Thread> working;
     List<Thread> others;
     synchronized (this) {
       working = new ArrayList<>(spawned);
-      others = others();
+      others = unspawnedThreads();
     }
     List<Thread> idle = new ArrayList<>();
     List<Thread> claimed = new ArrayList<>();
@@ -107,17 +107,17 @@ final class TaskThreads {
       }
     }
     working.addAll(claimed);
-    return new Census(working, idle, claimed);
+    return new Snapshot(working, idle, claimed);
   }
 
   /**
    * Returns the threads of the group that were not started through {@link #spawn}, except for
    * threads that the JDK shares.
    */
-  private List<Thread> others() {
+  private List<Thread> unspawnedThreads() {
     return threadsOf(group).stream()
         .filter(thread -> !spawned.contains(thread) && !finished.contains(thread))
-        .filter(thread -> !ThreadOwnership.servesTheJvm(thread))
+        .filter(thread -> !ThreadOwnership.isSharedByJvm(thread))
         .toList();
   }
 
@@ -136,8 +136,8 @@ final class TaskThreads {
    * task is still running in this JVM. Called when the runtime is closed before all threads of the
    * task have ended.
    */
-  void leaveBehind(Task task) {
-    group.remnant = new Remnant(task, this);
+  void markAbandoned(Task task) {
+    group.abandonedTask = new AbandonedTask(task, this);
   }
 
   /**
@@ -152,18 +152,18 @@ final class TaskThreads {
       root = root.getParent();
     }
     for (Thread thread : threadsOf(root)) {
-      Remnant left = thread.getThreadGroup() instanceof Group own ? own.remnant : null;
+      AbandonedTask left = thread.getThreadGroup() instanceof Group own ? own.abandonedTask : null;
       if (left != null
           && left.task().serviceId().equals(task.serviceId())
           && left.task().slot().equals(task.slot())
-          && !left.threads().census().working().isEmpty()) {
+          && !left.threads().snapshot().working().isEmpty()) {
         return Optional.of(left.task().id());
       }
     }
     return Optional.empty();
   }
 
-  private record Remnant(Task task, TaskThreads threads) {}
+  private record AbandonedTask(Task task, TaskThreads threads) {}
 
   /** Returns the spawned threads that have finished their work but may not have terminated yet. */
   synchronized List<Thread> dying() {
@@ -172,7 +172,7 @@ final class TaskThreads {
 
   /** Returns the number of live threads in the task's group, without those that the JDK shares. */
   synchronized int count() {
-    return spawned.size() + others().size();
+    return spawned.size() + unspawnedThreads().size();
   }
 
   /**
@@ -185,7 +185,7 @@ final class TaskThreads {
   synchronized long cpuNanos() {
     Map<Long, Long> before = new HashMap<>(measured);
     measured.clear();
-    for (Thread thread : others()) {
+    for (Thread thread : unspawnedThreads()) {
       Long earlier = before.remove(thread.getId());
       measured.put(thread.getId(), Math.max(earlier == null ? 0 : earlier, cpuNanos(thread)));
     }
@@ -209,7 +209,7 @@ final class TaskThreads {
    * closed while threads of the task were still running.
    */
   private static final class Group extends ThreadGroup {
-    private volatile @Nullable Remnant remnant;
+    private volatile @Nullable AbandonedTask abandonedTask;
 
     Group() {
       super("swarm-task");

@@ -1,6 +1,6 @@
 package io.swarm4j.agent.jvm;
 
-import io.swarm4j.agent.jvm.TaskThreads.Census;
+import io.swarm4j.agent.jvm.TaskThreads.Snapshot;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
@@ -42,7 +42,7 @@ final class Teardown {
   private final String task;
   private final Time time;
   private final TaskThreads threads;
-  private final Belongings belongings;
+  private final OwnedResources resources;
   private final List<Runnable> hooks = new ArrayList<>();
 
   /**
@@ -54,11 +54,11 @@ final class Teardown {
   private volatile boolean killed;
   private boolean hooksTaken;
 
-  Teardown(String task, Time time, TaskThreads threads, Belongings belongings) {
+  Teardown(String task, Time time, TaskThreads threads, OwnedResources resources) {
     this.task = task;
     this.time = time;
     this.threads = threads;
-    this.belongings = belongings;
+    this.resources = resources;
   }
 
   /**
@@ -81,7 +81,7 @@ final class Teardown {
    * Runs cleanup code on a new thread that belongs to the task, and returns that thread. Cleanup
    * code needs its own thread because it may block, like any other code of the task.
    */
-  Thread clean(Runnable work) {
+  Thread startCleanup(Runnable work) {
     synchronized (cleaners) {
       Thread thread = threads.spawn(work);
       cleaners.add(thread);
@@ -89,8 +89,8 @@ final class Teardown {
     }
   }
 
-  /** Checks whether a thread was started by {@link #clean}. */
-  boolean cleans(Thread thread) {
+  /** Checks whether a thread was started by {@link #startCleanup}. */
+  boolean isCleanupThread(Thread thread) {
     synchronized (cleaners) {
       return cleaners.contains(thread);
     }
@@ -119,18 +119,18 @@ final class Teardown {
     // Samples the CPU time of the task's threads now, because the JVM discards it when a thread
     // ends.
     threads.cpuNanos();
-    if (belongings.seal()) {
-      Thread closing = clean(belongings::closeAll);
+    if (resources.seal()) {
+      Thread closing = startCleanup(resources::closeAll);
       closing.join(killed ? SETTLING.toMillis() : TIMEOUT.toMillis());
     }
     Set<Thread> interrupted = new HashSet<>();
     List<Thread> told = null;
     MonotonicTime calmSince = null;
     for (long pause = 2; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
-      List<ExecutorService> executors = belongings.busyExecutors();
-      Census census = threads.census();
+      List<ExecutorService> executors = resources.busyExecutors();
+      Snapshot census = threads.snapshot();
       List<Thread> working = census.working();
-      if (working.isEmpty() && census.idle().isEmpty() && belongings.busyExecutors().isEmpty()) {
+      if (working.isEmpty() && census.idle().isEmpty() && resources.busyExecutors().isEmpty()) {
         return;
       }
       boolean late = hasPassed(begin, TIMEOUT);
@@ -144,7 +144,7 @@ final class Teardown {
         pause = 1;
         continue;
       } else if (settled && working.isEmpty()) {
-        leave(census.idle());
+        warnOfIdleThreads(census.idle());
         return;
       } else if (late && !(working.isEmpty() && executors.isEmpty()) && !working.equals(told)) {
         told = working;
@@ -159,7 +159,7 @@ final class Teardown {
               task,
               thread.getName());
         }
-        if (cleans(thread) ? killed && late : interrupted.add(thread) || late) {
+        if (isCleanupThread(thread) ? killed && late : interrupted.add(thread) || late) {
           thread.interrupt();
         }
       }
@@ -174,12 +174,12 @@ final class Teardown {
   private boolean runHooks() {
     List<Runnable> left = takeHooks();
     if (!left.isEmpty()) {
-      clean(() -> left.forEach(Runnable::run));
+      startCleanup(() -> left.forEach(Runnable::run));
     }
     return !left.isEmpty();
   }
 
-  private static void await(Census census, List<ExecutorService> executors, long millis)
+  private static void await(Snapshot census, List<ExecutorService> executors, long millis)
       throws InterruptedException {
     if (!census.working().isEmpty()) {
       census.working().get(0).join(millis);
@@ -190,7 +190,7 @@ final class Teardown {
     }
   }
 
-  private void leave(List<Thread> idle) {
+  private void warnOfIdleThreads(List<Thread> idle) {
     List<String> names =
         idle.stream().filter(thread -> !thread.isDaemon()).map(Thread::getName).toList();
     if (!names.isEmpty()) {
@@ -207,7 +207,7 @@ final class Teardown {
    * returns an empty string if there are none.
    */
   String describe() {
-    return describe(threads.census().working(), belongings.busyExecutors());
+    return describe(threads.snapshot().working(), resources.busyExecutors());
   }
 
   private static String describe(List<Thread> working, List<ExecutorService> executors) {

@@ -36,7 +36,7 @@ final class ThreadOwnership {
       "java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue";
   private static final String TIMER = "java.util.TimerThread";
 
-  private final Set<String> domains;
+  private final Set<String> rootPackages;
   private final boolean fenced;
 
   /**
@@ -48,20 +48,20 @@ final class ThreadOwnership {
    */
   ThreadOwnership(Collection<?> entryPoints, boolean fenced) {
     this.fenced = fenced;
-    domains =
+    rootPackages =
         entryPoints.stream()
-            .map(code -> domain(CodeAdapter.originOf(code).getName()))
+            .map(code -> rootPackage(CodeAdapter.originOf(code).getName()))
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  private static String domain(String className) {
+  private static String rootPackage(String className) {
     int first = className.indexOf('.');
     int second = className.indexOf('.', first + 1);
     return className.substring(0, Math.max(0, second < 0 ? first : second));
   }
 
   /** Checks whether a thread is shared by the whole JVM, and therefore never belongs to a task. */
-  static boolean servesTheJvm(Thread thread) {
+  static boolean isSharedByJvm(Thread thread) {
     return SHARED.stream().anyMatch(thread.getName()::startsWith);
   }
 
@@ -76,7 +76,8 @@ final class ThreadOwnership {
     }
     StackTraceElement[] stack = thread.getStackTrace();
     if (thread.isDaemon() && !UNNAMED.matcher(thread.getName()).matches()) {
-      return Arrays.stream(stack).anyMatch(frame -> domains.contains(domain(frame.getClassName())));
+      return Arrays.stream(stack)
+          .anyMatch(frame -> rootPackages.contains(rootPackage(frame.getClassName())));
     }
     Thread.State state = thread.getState();
     if (has(stack, DELAYS, "take") || waitsInTimer(stack)) {

@@ -100,7 +100,7 @@ final class ForwardedWrites implements Reconciler {
         // Applied writes are remembered for a limited time, to detect duplicates. Refuse a write
         // that is too old for this check, because it may have been applied already.
         || RequestReceipts.horizon(tx) > request.base()
-        || !writesWhatItRead(tx, request)
+        || !hasExpectedVersions(tx, request)
         || !ValidatedRead.hold(request.reads(), (StoreTransaction) tx)
         || overlooksRuns(tx, request)
         || !(premises == null
@@ -210,7 +210,7 @@ final class ForwardedWrites implements Reconciler {
    * Checks that every object that a request writes or deletes still has the version that the
    * request saw. Returns false for a request without writes.
    */
-  private static boolean writesWhatItRead(Transaction tx, Write request) {
+  private static boolean hasExpectedVersions(Transaction tx, Write request) {
     int index = 0;
     for (StoreObject put : request.changes().puts()) {
       if (version(tx.object(put.id())) != request.expected().get(index++)) {

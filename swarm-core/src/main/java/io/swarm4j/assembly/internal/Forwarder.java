@@ -130,7 +130,7 @@ public final class Forwarder implements AutoCloseable {
    * progress then run again on this manager. No request takes effect twice, because a new leader
    * has applied all earlier commits. This method must be called on the manager's loop.
    */
-  void leads() {
+  void onLeadershipGained() {
     List.copyOf(open).forEach(Attempt::run);
   }
 
@@ -157,7 +157,7 @@ public final class Forwarder implements AutoCloseable {
      * Whether the read barrier has been passed, so that this manager has every change that was
      * confirmed before the request began.
      */
-    private boolean current;
+    private boolean passedReadBarrier;
 
     /**
      * Whether the leader has rejected a write of this request. After a rejection, this manager
@@ -211,18 +211,18 @@ public final class Forwarder implements AutoCloseable {
           (value, failure) ->
               onLoop(
                   () -> {
-                    if (isAt(mine)) {
+                    if (isCurrentAttempt(mine)) {
                       next.accept(value, failure == null ? null : cause(failure));
                     }
                   }));
     }
 
-    private boolean isAt(int attempt) {
+    private boolean isCurrentAttempt(int attempt) {
       return attempt == tries && !committed && !result.isDone();
     }
 
     private void run() {
-      if (!isAt(tries)) {
+      if (!isCurrentAttempt(tries)) {
         return;
       }
       int conflicts = tries++;
@@ -330,7 +330,7 @@ public final class Forwarder implements AutoCloseable {
         confirmRead(() -> result.complete(value), this::run);
         return;
       }
-      boolean mayLag = !current && !caughtUpWithRefusal;
+      boolean mayLag = !passedReadBarrier && !caughtUpWithRefusal;
       List<ValidatedRead> validated = ValidatedRead.of(reads, view, changes, mayLag);
       if (mayLag && validated.size() > MAX_READS) {
         confirmRead(this::run, this::run);
@@ -352,7 +352,7 @@ public final class Forwarder implements AutoCloseable {
      * this method requests a barrier, and {@code afterBarrier} runs when it has been passed.
      */
     private void confirmRead(Runnable answer, Runnable afterBarrier) {
-      if (current) {
+      if (passedReadBarrier) {
         answer.run();
         return;
       }
@@ -361,7 +361,7 @@ public final class Forwarder implements AutoCloseable {
           barrier.get(),
           (done, failure) -> {
             if (failure == null) {
-              current = true;
+              passedReadBarrier = true;
               freshness.wasCurrentAt(asked);
               afterBarrier.run();
             } else {
@@ -393,7 +393,7 @@ public final class Forwarder implements AutoCloseable {
             Long revision = outcome.committed();
             if (revision == null) {
               caughtUpWithRefusal = true;
-              whenAt(outcome.newest(), this::run, () -> fail(lagging()));
+              awaitRevision(outcome.newest(), this::run, () -> fail(lagging()));
             } else {
               open.remove(this);
               // The leader has committed the write. Usually the commit listener completes the
@@ -401,18 +401,18 @@ public final class Forwarder implements AutoCloseable {
               // as a fallback, in case the replica lags or receives the write as part of a
               // snapshot.
               Runnable answer = () -> result.complete(committedAt(value, write, revision));
-              whenAt(revision, answer, answer);
+              awaitRevision(revision, answer, answer);
             }
           });
     }
 
-    private void whenAt(long revision, Runnable next, Runnable late) {
+    private void awaitRevision(long revision, Runnable next, Runnable late) {
       poll(
           tries, MonotonicTime.now(manager.loop()).plus(context.remaining()), revision, next, late);
     }
 
     private void poll(int attempt, MonotonicTime end, long revision, Runnable next, Runnable late) {
-      if (!isAt(attempt)) {
+      if (!isCurrentAttempt(attempt)) {
         return;
       }
       if (manager.store().view().revision() >= revision || manager.isLeading()) {

@@ -80,7 +80,7 @@ public final class ManagerAssembly implements AutoCloseable {
     all.addAll(components);
     this.manager = new Manager(loop, chance, log, gate, all);
     manager.store().onCommit(applied::committed);
-    onLeading(() -> Optional.ofNullable(forwarder).ifPresent(Forwarder::leads));
+    onLeading(() -> Optional.ofNullable(forwarder).ifPresent(Forwarder::onLeadershipGained));
   }
 
   public Manager manager() {
@@ -100,7 +100,7 @@ public final class ManagerAssembly implements AutoCloseable {
    * response, synchronizes this manager's clock with the swarm-wide time that the response carries.
    * May be called from any thread.
    */
-  public void overhear(ToNode message) {
+  public void syncClockFrom(ToNode message) {
     if (loop instanceof SwarmClock clock && message instanceof ToNode.HeartbeatHeard answer) {
       Optional.ofNullable(answer.clock())
           .ifPresent(manager.isLeading() ? clock::followOwn : clock::follow);

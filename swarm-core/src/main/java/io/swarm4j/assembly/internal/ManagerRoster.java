@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the leader.
  */
 public final class ManagerRoster implements Reconciler {
-  private static final Duration PERIOD = Duration.ofMillis(500);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
   private final Function<Node, @Nullable ManagerStatus> observation;
   private final Set<NodeId> managers = new LinkedHashSet<>();
@@ -45,8 +45,8 @@ public final class ManagerRoster implements Reconciler {
   private void check(Transaction tx) {
     Control present = control;
     if (present != null) {
-      List.copyOf(managers).forEach(id -> keep(tx, id));
-      present.after(PERIOD, this::check);
+      List.copyOf(managers).forEach(id -> updateStatus(tx, id));
+      present.after(CHECK_INTERVAL, this::check);
     }
   }
 
@@ -54,12 +54,12 @@ public final class ManagerRoster implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
       if (change.after() instanceof Node node) {
-        keep(tx, node.id());
+        updateStatus(tx, node.id());
       }
     }
   }
 
-  private void keep(Transaction tx, NodeId id) {
+  private void updateStatus(Transaction tx, NodeId id) {
     Node node = tx.node(id);
     if (node == null || node.manager() == null) {
       managers.remove(id);

@@ -36,7 +36,7 @@ public final class ReadBarrier implements AutoCloseable {
   private @Nullable CompletableFuture<Void> next;
   private @Nullable CompletableFuture<Void> current;
   private boolean asking;
-  private @Nullable Runnable pausing; // Confined to the manager's loop.
+  private @Nullable Runnable scheduledRetry; // Confined to the manager's loop.
   private boolean closed;
 
   /**
@@ -108,13 +108,13 @@ public final class ReadBarrier implements AutoCloseable {
       round.completeExceptionally(Forwarder.cause(failure));
     } else {
       Runnable retry = () -> ask(round, deadline);
-      pausing = retry;
+      scheduledRetry = retry;
       manager
           .loop()
           .schedule(
               RETRY,
               () -> {
-                if (pausing == retry) {
+                if (scheduledRetry == retry) {
                   retry();
                 }
               });
@@ -129,8 +129,8 @@ public final class ReadBarrier implements AutoCloseable {
    * no retry is scheduled.
    */
   public void retry() {
-    Runnable waiting = pausing;
-    pausing = null;
+    Runnable waiting = scheduledRetry;
+    scheduledRetry = null;
     if (waiting != null) {
       waiting.run();
     }

@@ -52,7 +52,7 @@ public final class Formation {
    * The maximum backoff after a failed step, such as a join. Each attempt can cost the leader
    * several commits.
    */
-  private static final Duration MAX_REST = Duration.ofSeconds(3);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(3);
 
   /**
    * How many times each member must confirm that a swarm cannot finish forming, before this member
@@ -73,24 +73,24 @@ public final class Formation {
   private final Member member;
   private final String swarm;
   private final SortedMap<String, Peer> peers = new TreeMap<>();
-  private volatile Heard heard = new Heard(new TreeMap<>(), new TreeMap<>(), null);
+  private volatile Heard lastResponses = new Heard(new TreeMap<>(), new TreeMap<>(), null);
   private List<String> warned = List.of();
   private List<String> reported = List.of();
   private Duration pause = FIRST_PAUSE;
-  private Duration rest = FIRST_PAUSE;
+  private Duration backoff = FIRST_PAUSE;
   private Timer timer = Timer.NONE;
   private @Nullable String failure;
   private boolean resolving;
   private boolean acting;
 
   /** Whether this member is backing off after a failed step. */
-  private boolean resting;
+  private boolean backingOff;
 
   /**
    * Whether this member must poll the addresses of all members once more. A member of a working
    * swarm polls only while this flag is set, for example to detect a second swarm.
    */
-  private boolean curious = true;
+  private boolean pollRequested = true;
 
   /**
    * Gives the formation protocol access to the local member's manager, disk and network. No method
@@ -200,7 +200,7 @@ public final class Formation {
   }
 
   private void checkName() {
-    curious = true;
+    pollRequested = true;
     loop.schedule(NAME_CHECK_INTERVAL, this::checkName);
   }
 
@@ -218,9 +218,9 @@ public final class Formation {
               instance == member.standing().instance()
                   || peers.values().stream()
                       .anyMatch(peer -> peer.answer != null && peer.answer.instance() == instance);
-          if (!known && !curious) {
-            curious = true;
-            hurry();
+          if (!known && !pollRequested) {
+            pollRequested = true;
+            pollSoon();
           }
         });
   }
@@ -231,7 +231,7 @@ public final class Formation {
    */
   public List<String> troubles() {
     Standing own = member.standing();
-    Heard last = heard;
+    Heard last = lastResponses;
     if (isSettled(own)) {
       return survey(own, last).secondSwarm().stream().toList();
     }
@@ -249,7 +249,7 @@ public final class Formation {
     return own.phase() == Phase.FORMED && own.isLed();
   }
 
-  private void hurry() {
+  private void pollSoon() {
     pause = FIRST_PAUSE;
     timer.cancel();
     timer = loop.schedule(pause, this::tick);
@@ -260,8 +260,8 @@ public final class Formation {
     if (own.members().dns() && own.phase() == Phase.FORMED && own.activity() == Activity.LEADING) {
       member.releaseSurplus();
     }
-    if (!resolving && !acting && !resting && (curious || !isSettled(own))) {
-      curious = false;
+    if (!resolving && !acting && !backingOff && (pollRequested || !isSettled(own))) {
+      pollRequested = false;
       resolving = true;
       member
           .addresses()
@@ -332,16 +332,16 @@ public final class Formation {
       return;
     }
     Standing own = member.standing();
-    Survey survey = survey(own, heard);
+    Survey survey = survey(own, lastResponses);
     report(survey);
     // Keeps polling all addresses while a majority of the configured members runs a different
     // swarm, in order to notice when that swarm is gone.
-    curious |= survey.secondSwarm().isPresent();
+    pollRequested |= survey.secondSwarm().isPresent();
     boolean deadEnd = own.phase() == Phase.FORMING && survey.isDeadEnd();
     if (!deadEnd) {
       peers.values().forEach(peer -> peer.deadEnds = 0);
     }
-    if (resting) {
+    if (backingOff) {
       return;
     }
     if (own.phase() == Phase.EMPTY) {
@@ -392,7 +392,7 @@ public final class Formation {
     String leader = survey.leaderToJoin();
     if (leader != null) {
       act(() -> member.join(leader, Objects.requireNonNull(survey.ownAddress())));
-    } else if (survey.shallFound()) {
+    } else if (survey.shouldFound()) {
       act(() -> member.found(Objects.requireNonNull(survey.ownAddress())));
     }
   }
@@ -410,23 +410,23 @@ public final class Formation {
             peer.answer != null && peer.answer.instance() == own ? peer : new Peer());
     String before = failure;
     failure = failed == null ? null : reason(failed);
-    heard = new Heard(heard.answers(), heard.silent(), failure);
+    lastResponses = new Heard(lastResponses.answers(), lastResponses.silent(), failure);
     if (failure == null) {
-      rest = FIRST_PAUSE;
-      askAnew();
+      backoff = FIRST_PAUSE;
+      restartPolling();
       return;
     }
     if (!failure.equals(before)) {
       member.delayed(failure);
     }
-    resting = true;
-    loop.schedule(rest, this::askAnew);
-    rest = longer(rest, MAX_REST);
+    backingOff = true;
+    loop.schedule(backoff, this::restartPolling);
+    backoff = longer(backoff, MAX_BACKOFF);
   }
 
-  private void askAnew() {
-    resting = false;
-    curious = true;
+  private void restartPolling() {
+    backingOff = false;
+    pollRequested = true;
     pause = FIRST_PAUSE;
     timer.cancel();
     tick();
@@ -443,7 +443,7 @@ public final class Formation {
         silent.put(each.getKey(), each.getValue().silence);
       }
     }
-    heard = new Heard(answers, silent, failure);
+    lastResponses = new Heard(answers, silent, failure);
   }
 
   private Survey survey(Standing own, Heard heard) {

@@ -46,7 +46,7 @@ public final class MemberReplacement {
    * How long a newly admitted manager may take to become reachable. After this time, another
    * cluster member may replace it.
    */
-  private static final Duration ARRIVAL = Duration.ofSeconds(30);
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
 
   private MemberReplacement() {}
 
@@ -82,7 +82,7 @@ public final class MemberReplacement {
     }
     if (former.isEmpty()
         && managers.size() >= members.size()
-        && !hasSpare(managers, members, hostname)) {
+        && !canAddSurgeMember(managers, members, hostname)) {
       former = Optional.of(lost(managers, members, hostname, tx.now()));
     }
     if (former.isPresent()) {
@@ -121,7 +121,8 @@ public final class MemberReplacement {
    * not allowed either. It must wait until it can replace that member, so that it inherits the
    * member's labels.
    */
-  private static boolean hasSpare(List<Node> managers, MemberList members, String hostname) {
+  private static boolean canAddSurgeMember(
+      List<Node> managers, MemberList members, String hostname) {
     return members.dns()
         && members.size() > 1
         && managers.size() == members.size()
@@ -159,7 +160,7 @@ public final class MemberReplacement {
   private static boolean isLost(Node node, Instant now) {
     return !isReachable(node)
         && ((node.status().state() == NodeState.DOWN && hasReported(node))
-            || node.status().since().plus(ARRIVAL).isBefore(now));
+            || node.status().since().plus(JOIN_TIMEOUT).isBefore(now));
   }
 
   /**
@@ -190,7 +191,7 @@ public final class MemberReplacement {
    * Checks whether the swarm has at least as many voting managers as the configured member list
    * specifies.
    */
-  public static boolean areTaken(State state, MemberList members) {
+  public static boolean hasAllVoters(State state, MemberList members) {
     return state.nodes().stream()
             .filter(MemberReplacement::holdsPlace)
             .filter(node -> node.manager() != null && !node.manager().raft().isEmpty())

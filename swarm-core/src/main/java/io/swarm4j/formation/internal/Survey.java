@@ -42,7 +42,7 @@ record Survey(
    * configured, that all members have empty disks and the same member list, and that the local
    * member has the lowest address.
    */
-  boolean shallFound() {
+  boolean shouldFound() {
     return required.isEmpty()
         && isComplete()
         && answers.values().stream()

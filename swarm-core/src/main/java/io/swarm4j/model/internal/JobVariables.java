@@ -50,7 +50,7 @@ public final class JobVariables {
     if (run != null) {
       boolean literal = run.parameters().containsKey(CALL) || WorkerLabels.isWorker(spec);
       run.parameters()
-          .forEach((name, value) -> parameters.put(name, literal ? noTemplate(value) : value));
+          .forEach((name, value) -> parameters.put(name, literal ? escapeTemplate(value) : value));
       if (WorkerLabels.isWorker(spec)) {
         parameters.put(RUN, Integer.toString(run.iteration()));
       }
@@ -65,7 +65,7 @@ public final class JobVariables {
    * Escapes the template syntax in the value of a job parameter. Otherwise the user who starts a
    * run could pass a placeholder that expands to one of the job's secrets.
    */
-  private static String noTemplate(String value) {
+  private static String escapeTemplate(String value) {
     return value.contains("{{") ? value.replace("{", "{{\"{\"}}") : value;
   }
 }

@@ -57,7 +57,7 @@ final class LikelySecrets {
   /**
    * Returns whether the name of a variable, label or option suggests that its value is a secret.
    */
-  static boolean isName(String name) {
+  static boolean suggestsSecret(String name) {
     return SECRET_NAME.matcher(name).find();
   }
 

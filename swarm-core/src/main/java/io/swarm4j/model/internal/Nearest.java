@@ -41,21 +41,21 @@ public final class Nearest {
    */
   public static Optional<String> setting(String key, Collection<String> names) {
     Map<String, String> bySpelling = new LinkedHashMap<>();
-    names.forEach(name -> bySpelling.putIfAbsent(letters(name), name));
+    names.forEach(name -> bySpelling.putIfAbsent(normalize(name), name));
     for (String name : names) {
       for (int i = 0; i < name.length(); i++) {
         if (name.charAt(i) == '.' || name.charAt(i) == '-') {
-          bySpelling.putIfAbsent(letters(name.substring(i)), name);
+          bySpelling.putIfAbsent(normalize(name.substring(i)), name);
         }
       }
     }
-    String word = letters(key);
+    String word = normalize(key);
     return Optional.ofNullable(bySpelling.get(word))
         .or(() -> of(word, bySpelling.keySet()).map(bySpelling::get));
   }
 
   /** Returns the key in lower case, without dots, underscores and hyphens. */
-  public static String letters(String key) {
+  public static String normalize(String key) {
     return key.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
   }
 

@@ -26,7 +26,7 @@ public final class Printable {
     StringBuilder shown = new StringBuilder();
     for (int i = 0; i < text.length(); i++) {
       char each = text.charAt(i);
-      if (isObeyed(each) && !(keepTabs && each == '\t')) {
+      if (isControlOrFormat(each) && !(keepTabs && each == '\t')) {
         shown.append("\\u").append(HexFormat.of().toHexDigits(each));
       } else {
         shown.append(each);
@@ -50,7 +50,7 @@ public final class Printable {
    * Returns whether the character is a control character or a format character, such as one that
    * changes the text direction.
    */
-  private static boolean isObeyed(int each) {
+  private static boolean isControlOrFormat(int each) {
     return Character.isISOControl(each) || Character.getType(each) == Character.FORMAT;
   }
 }

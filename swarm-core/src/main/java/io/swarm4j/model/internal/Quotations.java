@@ -125,7 +125,7 @@ final class Quotations {
       List<Integer> starts =
           i >= PART - 1 && filter.get(bucket(window)) ? windows.remove(window) : null;
       if (starts != null) {
-        starts.forEach(start -> mark(name, place(start), place(start + PART - 1) + 1));
+        starts.forEach(start -> mark(name, indexInText(start), indexInText(start + PART - 1) + 1));
       }
     }
   }
@@ -143,7 +143,7 @@ final class Quotations {
     if (chars.length() >= MIN_LENGTH) {
       String all = letters.chars();
       for (int at = all.indexOf(chars); at >= 0; at = all.indexOf(chars, at + 1)) {
-        markWord(name, place(at), place(at + chars.length() - 1) + 1);
+        markWord(name, indexInText(at), indexInText(at + chars.length() - 1) + 1);
       }
     }
     if (value.length() >= MIN_LENGTH) {
@@ -153,7 +153,7 @@ final class Quotations {
     }
   }
 
-  private int place(int letter) {
+  private int indexInText(int letter) {
     return letters.places().get(letter);
   }
 
@@ -206,7 +206,7 @@ final class Quotations {
       int first = -1;
       int last = -1;
       for (; to < text.length() && names[to] != null; to++) {
-        if (!harmless.get(to) && !isAround(to)) {
+        if (!harmless.get(to) && !isDelimiterOrPunctuation(to)) {
           first = first < 0 ? to : first;
           last = to;
         }
@@ -222,7 +222,7 @@ final class Quotations {
     return result.append(text, done, text.length()).toString();
   }
 
-  private boolean isAround(int at) {
+  private boolean isDelimiterOrPunctuation(int at) {
     return isDelimiter(at) || PUNCTUATION.indexOf(text.charAt(at)) >= 0;
   }
 
@@ -235,7 +235,7 @@ final class Quotations {
     while (start > limit && !isDelimiter(start - 1)) {
       start--;
     }
-    while (start < from && isAround(start)) {
+    while (start < from && isDelimiterOrPunctuation(start)) {
       start++;
     }
     return start;
@@ -246,7 +246,7 @@ final class Quotations {
     while (end < text.length() && !isDelimiter(end)) {
       end++;
     }
-    while (end > to && isAround(end - 1)) {
+    while (end > to && isDelimiterOrPunctuation(end - 1)) {
       end--;
     }
     return end;

@@ -79,7 +79,9 @@ public final class RecordText {
     if (Objects.equals(before, after)) {
       return;
     }
-    if (before instanceof Record one && after instanceof Record other && areAlike(one, other)) {
+    if (before instanceof Record one
+        && after instanceof Record other
+        && comparesByComponent(one, other)) {
       for (RecordComponent field : fields(one)) {
         String below = below(path, field.getName());
         compare(below, get(one, field), get(other, field), shows.test(field), changes);
@@ -106,7 +108,7 @@ public final class RecordText {
    * types, such as two variants of a sealed type, and records with a single component are compared
    * as whole values.
    */
-  private static boolean areAlike(Record one, Record other) {
+  private static boolean comparesByComponent(Record one, Record other) {
     return one.getClass() == other.getClass() && fields(one).size() > 1;
   }
 

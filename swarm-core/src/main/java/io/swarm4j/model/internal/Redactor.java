@@ -153,7 +153,7 @@ public final class Redactor {
    */
   public Redactor hideValue(String name, String value) {
     List<String> credentials =
-        LikelySecrets.isName(name) ? List.of(value) : LikelySecrets.credentials(value);
+        LikelySecrets.suggestsSecret(name) ? List.of(value) : LikelySecrets.credentials(value);
     credentials.forEach(credential -> hideCredential(name, credential));
     if (!onlySecrets) {
       wholeValues.add(Map.entry(name, value));
@@ -195,7 +195,9 @@ public final class Redactor {
     String before = "";
     for (Object each : words) {
       if (each instanceof String word) {
-        if (before.matches("-[\\w.-]+") && LikelySecrets.isName(before) && !word.startsWith("-")) {
+        if (before.matches("-[\\w.-]+")
+            && LikelySecrets.suggestsSecret(before)
+            && !word.startsWith("-")) {
           hideCredential(name, word);
         }
         before = word;

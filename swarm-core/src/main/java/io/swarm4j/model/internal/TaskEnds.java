@@ -19,14 +19,14 @@ public final class TaskEnds {
    */
   public static boolean isOwnFailure(Task task) {
     return task.state() == TaskState.REJECTED
-        || (task.state() == TaskState.FAILED && !isWithItsNode(task));
+        || (task.state() == TaskState.FAILED && !endedWithNode(task));
   }
 
   /**
    * Returns whether the task ended because its node was lost, for example when the node restarted
    * or left the swarm. The task's state may be {@code SHUTDOWN} or {@code FAILED}.
    */
-  public static boolean isWithItsNode(Task task) {
+  public static boolean endedWithNode(Task task) {
     return (task.state() == TaskState.SHUTDOWN || task.state() == TaskState.FAILED)
         && task.status().reason() instanceof Reason.NodeLost;
   }

@@ -11,12 +11,12 @@ public final class TaskWaits {
    * Returns whether the task is pending because no node is suitable or because it would exceed its
    * scope's quota.
    */
-  public static boolean isRefused(Task task) {
-    return task.status().reason() instanceof Reason.NoSuitableNode || isForQuota(task);
+  public static boolean isUnschedulable(Task task) {
+    return task.status().reason() instanceof Reason.NoSuitableNode || isWaitingForQuota(task);
   }
 
   /** Returns whether the task is pending because it would exceed its scope's quota. */
-  public static boolean isForQuota(Task task) {
+  public static boolean isWaitingForQuota(Task task) {
     return task.status().reason() instanceof Reason.Quota;
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TemplateReader {
   private static final int MAX_SHOWN = 40;
-  private static final int DEEPEST = 100;
+  private static final int MAX_DEPTH = 100;
   private static final Set<String> BLOCKS = Set.of("if", "with", "range");
 
   private final String text;
@@ -118,8 +118,8 @@ public final class TemplateReader {
             action(tag.source(), tag.rest(), scope),
             new ArrayList<>(),
             new ArrayList<>());
-    if (++depth > DEEPEST) {
-      mistakes.accept(tag.source(), new Mistake("at most " + DEEPEST + " nested blocks"));
+    if (++depth > MAX_DEPTH) {
+      mistakes.accept(tag.source(), new Mistake("at most " + MAX_DEPTH + " nested blocks"));
       position = text.length();
       return block;
     }

@@ -12,7 +12,7 @@ final class EnumCodec extends ValueCodec {
   private final Class<?> type;
   private final int[] tags;
   private final Map<Integer, Enum<?>> constants;
-  private final Map<Enum<?>, Newer> newer = new HashMap<>();
+  private final Map<Enum<?>, LevelMark> newer = new HashMap<>();
 
   EnumCodec(Class<?> type) {
     this.type = type;
@@ -20,7 +20,7 @@ final class EnumCodec extends ValueCodec {
     this.tags = values.stream().mapToInt(value -> Tags.of(value.name())).toArray();
     this.constants = Tags.index(type, values, Enum::name);
     for (Enum<?> value : values) {
-      Newer mark = Newer.of(field(type, value));
+      LevelMark mark = LevelMark.of(field(type, value));
       if (mark != null) {
         newer.put(value, mark);
       }
@@ -37,7 +37,7 @@ final class EnumCodec extends ValueCodec {
 
   @Override
   Object atLevel(Object value, @Nullable Object known, int level) {
-    Newer mark = newer.get(value);
+    LevelMark mark = newer.get(value);
     if (mark == null || mark.level() <= level) {
       return value;
     }
@@ -46,7 +46,7 @@ final class EnumCodec extends ValueCodec {
         return atLevel(older, null, level);
       }
     }
-    throw new Newer.Failure(": " + value, mark);
+    throw new LevelMark.Failure(": " + value, mark);
   }
 
   @Override

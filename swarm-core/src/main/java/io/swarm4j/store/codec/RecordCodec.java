@@ -172,7 +172,7 @@ public final class RecordCodec {
     }
     try {
       return type.cast(codec(type).atLevel(value, known, level));
-    } catch (Newer.Failure unknown) {
+    } catch (LevelMark.Failure unknown) {
       throw new FeatureLevelException(
           unknown.place(value.getClass()) + unknown.getMessage(), unknown.level, level);
     }

@@ -28,8 +28,8 @@ final class RecordValueCodec extends ValueCodec {
   private final Class<?> type;
   private Component[] components = {};
   private RecordComponent[] declared = {};
-  private volatile @Nullable Newer @Nullable [] newer;
-  private volatile int @Nullable [] withNewer;
+  private volatile @Nullable LevelMark @Nullable [] newer;
+  private volatile int @Nullable [] levelDependentComponents;
 
   /**
    * The record's canonical constructor. Reflection is used because creating a method handle that
@@ -81,7 +81,7 @@ final class RecordValueCodec extends ValueCodec {
       return value;
     }
     Object[] older = null;
-    for (int i : withNewer()) {
+    for (int i : levelDependentComponents()) {
       try {
         Object present = components[i].of(value);
         Object form = atLevel(i, present, known == null ? null : components[i].of(known), level);
@@ -105,10 +105,10 @@ final class RecordValueCodec extends ValueCodec {
    * level is a version of the stored format. An element is null if all levels support the
    * component.
    */
-  private @Nullable Newer[] newer() {
-    @Nullable Newer[] found = newer;
+  private @Nullable LevelMark[] newer() {
+    @Nullable LevelMark[] found = newer;
     if (found == null) {
-      found = Arrays.stream(declared).map(Newer::of).toArray(Newer[]::new);
+      found = Arrays.stream(declared).map(LevelMark::of).toArray(LevelMark[]::new);
       newer = found;
     }
     return found;
@@ -119,14 +119,14 @@ final class RecordValueCodec extends ValueCodec {
    * unable to represent. Either the component itself or something nested in it was introduced at a
    * later feature level.
    */
-  private int[] withNewer() {
-    int[] found = withNewer;
+  private int[] levelDependentComponents() {
+    int[] found = levelDependentComponents;
     if (found == null) {
       found =
           IntStream.range(0, components.length)
               .filter(i -> newer()[i] != null || components[i].hasNewer(new HashSet<>()))
               .toArray();
-      withNewer = found;
+      levelDependentComponents = found;
     }
     return found;
   }
@@ -151,14 +151,14 @@ final class RecordValueCodec extends ValueCodec {
     if (value == known && value != null) {
       return value;
     }
-    Newer mark = newer()[component];
+    LevelMark mark = newer()[component];
     if (mark == null || mark.level() <= level || !components[component].isWritten(value)) {
       return components[component].atLevel(value, known, level);
     }
     if (mark.instead().equals(SinceLevel.NOTHING)) {
       return components[component].absent();
     }
-    throw new Newer.Failure("", mark);
+    throw new LevelMark.Failure("", mark);
   }
 
   private static boolean write(Component component, EncodeBuffer out, Object owner) {

@@ -51,13 +51,13 @@ final class SealedCodec extends ValueCodec {
   @Override
   Object atLevel(Object value, @Nullable Object known, int level) {
     Leaf leaf = leaf(value);
-    Newer mark = leaf.newer;
+    LevelMark mark = leaf.newer;
     if (mark == null || mark.level() <= level) {
       boolean sameType = known != null && leaf(known) == leaf;
       return leaf.codec.atLevel(value, sameType ? known : null, level);
     }
     if (mark.instead().isEmpty()) {
-      throw new Newer.Failure(": " + leaf.type.getSimpleName(), mark);
+      throw new LevelMark.Failure(": " + leaf.type.getSimpleName(), mark);
     }
     return atLevel(olderForm(value, mark), null, level);
   }
@@ -69,7 +69,7 @@ final class SealedCodec extends ValueCodec {
             .anyMatch(leaf -> leaf.newer != null || leaf.codec.hasNewer(seen));
   }
 
-  private static Object olderForm(Object value, Newer mark) {
+  private static Object olderForm(Object value, LevelMark mark) {
     try {
       Method method = value.getClass().getMethod(mark.instead());
       method.setAccessible(true);
@@ -101,13 +101,13 @@ final class SealedCodec extends ValueCodec {
     private final Class<?> type;
     private final int tag;
     private final ValueCodec codec;
-    private final @Nullable Newer newer;
+    private final @Nullable LevelMark newer;
 
     Leaf(Class<?> type, ValueCodec codec) {
       this.type = type;
       this.tag = Tags.of(type.getSimpleName());
       this.codec = codec;
-      this.newer = Newer.of(type);
+      this.newer = LevelMark.of(type);
     }
   }
 }

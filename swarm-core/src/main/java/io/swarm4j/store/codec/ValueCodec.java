@@ -18,7 +18,7 @@ abstract class ValueCodec {
    *
    * @param known an earlier version of the value that is already valid at that level, or null. The
    *     parts that {@code value} shares with it are not checked again
-   * @throws Newer.Failure if a part of the value cannot be expressed at that level
+   * @throws LevelMark.Failure if a part of the value cannot be expressed at that level
    */
   Object atLevel(Object value, @Nullable Object known, int level) {
     return value;

@@ -32,7 +32,7 @@ final class Appender {
   private boolean closed;
   private boolean ended;
   private boolean released;
-  private @Nullable UnavailableException refusal;
+  private @Nullable UnavailableException rejection;
 
   /**
    * Creates an appender that takes ownership of the writer and the directory lock, and closes both
@@ -60,13 +60,13 @@ final class Appender {
 
   void append(long term, byte[] payload, CompletableFuture<Long> done) {
     synchronized (lock) {
-      if (refusal == null) {
+      if (rejection == null) {
         queue.add(new Entry(++lastIndex, term, payload, done));
         lock.notifyAll();
         return;
       }
     }
-    done.completeExceptionally(refusal);
+    done.completeExceptionally(rejection);
   }
 
   /**
@@ -94,8 +94,8 @@ final class Appender {
 
   private void refuse(UnavailableException reason) {
     synchronized (lock) {
-      if (refusal == null) {
-        refusal = reason;
+      if (rejection == null) {
+        rejection = reason;
         lock.notifyAll();
       }
     }
@@ -123,7 +123,7 @@ final class Appender {
    */
   private boolean takeBatch() throws InterruptedException {
     synchronized (lock) {
-      while (queue.isEmpty() && refusal == null) {
+      while (queue.isEmpty() && rejection == null) {
         lock.wait();
       }
       batch = queue;
@@ -149,7 +149,7 @@ final class Appender {
     LOG.error("the log in {} cannot be written and accepts no more records", directory, cause);
     List<Entry> lost = new ArrayList<>(batch);
     synchronized (lock) {
-      refusal = failure;
+      rejection = failure;
       lost.addAll(queue);
       queue = List.of();
     }

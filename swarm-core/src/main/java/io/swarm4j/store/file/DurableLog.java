@@ -149,7 +149,7 @@ public final class DurableLog implements Log {
                 + " opened as a separate swarm");
       }
       Disk moved = NioDisk.at(target);
-      for (Path file : files.filter(DurableLog::isPartOfOne).toList()) {
+      for (Path file : files.filter(DurableLog::isLogFile).toList()) {
         Files.move(file, target.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
       }
       moved.sync();
@@ -166,7 +166,7 @@ public final class DurableLog implements Log {
     }
   }
 
-  private static boolean isPartOfOne(Path file) {
+  private static boolean isLogFile(Path file) {
     List<String> name = List.of(file.getFileName().toString());
     return !FileNames.segments(name).isEmpty()
         || !FileNames.snapshots(name).isEmpty()
@@ -190,7 +190,7 @@ public final class DurableLog implements Log {
     term = Math.max(found.lastTerm(), loader.lastTerm) + 1;
     file = opened;
     replica = newReplica;
-    keys().forgetWhatIsNotNeeded();
+    keys().dropUnusedKeys();
     newReplica.leadershipGained(term);
   }
 
@@ -360,7 +360,7 @@ public final class DurableLog implements Log {
      * the oldest key used for decryption so far. Call this method only after the whole log has been
      * read, so that every needed key has been used.
      */
-    void forgetWhatIsNotNeeded() {
+    void dropUnusedKeys() {
       vault.store(vault.ring().from(seal.oldestOpened()));
       seal.use(vault.ring());
     }

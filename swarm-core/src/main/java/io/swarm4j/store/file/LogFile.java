@@ -197,7 +197,7 @@ public final class LogFile implements AutoCloseable {
       long before = snapshotIndex;
       write(index, term, state);
       snapshotIndex = index;
-      dropWhatItCovers(before);
+      deleteObsoleteFiles(before);
     }
   }
 
@@ -223,7 +223,7 @@ public final class LogFile implements AutoCloseable {
    * the log segments whose entries are all included in the new snapshot. Files that cannot be
    * deleted now are deleted when the log is next opened.
    */
-  private void dropWhatItCovers(long snapshotBefore) {
+  private void deleteObsoleteFiles(long snapshotBefore) {
     try {
       disk.delete(FileNames.snapshot(snapshotBefore));
       writer.dropThrough(snapshotIndex);

@@ -92,7 +92,7 @@ final class LogRecovery {
         disk.delete(FileNames.snapshot(index));
       } else if (!options.salvage()) {
         readSnapshot(index);
-      } else if (isWhole(index)) {
+      } else if (isIntact(index)) {
         readSnapshot(index);
       } else {
         moveAside(FileNames.snapshot(index));
@@ -110,7 +110,7 @@ final class LogRecovery {
     lastIndex = index;
   }
 
-  private boolean isWhole(long index) throws IOException {
+  private boolean isIntact(long index) throws IOException {
     try {
       Snapshots.verify(disk, index);
       return true;
@@ -157,7 +157,7 @@ final class LogRecovery {
       }
       LOG.warn(
           "the damaged log is truncated before record {}: {}", lastIndex + 1, damage.getMessage());
-      return cutOff(first);
+      return truncateAtDamage(first);
     }
   }
 
@@ -179,7 +179,7 @@ final class LogRecovery {
    */
   private SegmentWriter resume(long first) throws IOException {
     SegmentReader newest = Objects.requireNonNull(reader);
-    SegmentReader.Tail tail = newest.judgeTail();
+    SegmentReader.Tail tail = newest.classifyTail();
     if (newest.nextIndex() <= snapshotIndex) {
       throw newest.damage(
           String.format(
@@ -214,7 +214,7 @@ final class LogRecovery {
    * @param first the first index of the segment that is damaged, or after which a segment is
    *     missing
    */
-  private SegmentWriter cutOff(long first) throws IOException {
+  private SegmentWriter truncateAtDamage(long first) throws IOException {
     disk.delete(CleanStop.NAME);
     for (long later : newestFirst(segments.tailSet(first + 1))) {
       moveAside(FileNames.segment(later));

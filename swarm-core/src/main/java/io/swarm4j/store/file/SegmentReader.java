@@ -105,7 +105,7 @@ final class SegmentReader {
    * @throws DamageException if the data after that record is damaged in a way that no interrupted
    *     write explains
    */
-  Tail judgeTail() {
+  Tail classifyTail() {
     Frame mark = Frame.read(bytes, position, firstIndex);
     if (mark != null && mark.index() != next - 1) {
       throw damage(

@@ -35,13 +35,13 @@ public final class Chronicle {
    * The estimated size at which a batch of commits in the change history is full. One unit is the
    * space that a single update of a task takes.
    */
-  private static final int FULL = 4096;
+  private static final int FULL_BATCH_WEIGHT = 4096;
 
   /**
    * The lower bound for the size at which a batch of commits counts as full. That size shrinks with
    * the history's size limit, but never below this value. One task update has a size of 1.
    */
-  private static final int LEAST = 64;
+  private static final int MIN_BATCH_WEIGHT = 64;
 
   /**
    * The divisor that limits the batch in which new commits are collected. The maximum number of
@@ -72,7 +72,7 @@ public final class Chronicle {
    * After this time, the next commit encodes the batch. Until a batch is encoded, its size is only
    * an estimate.
    */
-  private static final Duration BATCH_WAITS = Duration.ofSeconds(3);
+  private static final Duration MAX_BATCH_WAIT = Duration.ofSeconds(3);
 
   /**
    * Limits the time that one batch of commits may span, as a fraction of the history's retention
@@ -86,14 +86,14 @@ public final class Chronicle {
   // The full batches of commits that still await compact encoding. These commits are newer than
   // those in the field packed.
   private final List<FullBatch> batches;
-  private final @Nullable Recent recent; // The newest commits; still being filled.
+  private final @Nullable UnpackedSteps recent; // The newest commits; still being filled.
   private final long since;
   private final Instant sinceTime;
 
   private Chronicle(
       List<PackedSteps> packed,
       List<FullBatch> batches,
-      @Nullable Recent recent,
+      @Nullable UnpackedSteps recent,
       long since,
       Instant sinceTime) {
     this.packed = packed;
@@ -113,14 +113,14 @@ public final class Chronicle {
    */
   public Chronicle and(
       long revision, Instant at, List<Authored> authors, Noted noted, Duration age, long size) {
-    Recent last = Recent.after(recent, revision, at, authors, noted);
+    UnpackedSteps last = UnpackedSteps.after(recent, revision, at, authors, noted);
     long first = Math.min(since, revision - 1);
     Instant firstTime = sinceTime.equals(Instant.MAX) ? at : sinceTime;
-    long mayWait = Math.max(LEAST, size / SIZE_PER_CHANGE);
+    long mayWait = Math.max(MIN_BATCH_WEIGHT, size / SIZE_PER_CHANGE);
     long waited = at.getEpochSecond() - last.first().getEpochSecond();
     boolean due = waited > age.toSeconds() / TIME_PARTS;
-    boolean full = due || last.weight() >= Math.min(FULL, mayWait);
-    int overdue = countBefore(at.minus(BATCH_WAITS));
+    boolean full = due || last.weight() >= Math.min(FULL_BATCH_WEIGHT, mayWait);
+    int overdue = countBefore(at.minus(MAX_BATCH_WAIT));
     if (!full && overdue == 0) {
       return new Chronicle(packed, batches, last, first, firstTime);
     }
@@ -128,7 +128,7 @@ public final class Chronicle {
     if (full) {
       all.add(new FullBatch(last));
     }
-    long room = due || mayWait < 2 * FULL ? 0 : roomForBatches(size);
+    long room = due || mayWait < 2 * FULL_BATCH_WEIGHT ? 0 : roomForBatches(size);
     int pushedOut = Math.max(overdue, countBeyond(all, room));
     try {
       return new Chronicle(

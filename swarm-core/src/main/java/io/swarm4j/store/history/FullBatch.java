@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 final class FullBatch {
   private final int weight;
   private final Instant at;
-  private volatile @Nullable Recent waiting;
+  private volatile @Nullable UnpackedSteps waiting;
   private @Nullable PackedSteps packed;
 
-  FullBatch(Recent steps) {
+  FullBatch(UnpackedSteps steps) {
     this.weight = steps.weight();
     this.at = steps.at();
     this.waiting = steps;
@@ -39,7 +39,7 @@ final class FullBatch {
   }
 
   synchronized PackedSteps pack() {
-    Recent steps = waiting;
+    UnpackedSteps steps = waiting;
     if (steps != null) {
       packed = steps.pack();
       waiting = null;

@@ -62,7 +62,7 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
   List<Step> each() {
     List<Step> steps = new ArrayList<>();
     for (ByteBuffer in = ByteBuffer.wrap(heads); in.hasRemaining(); ) {
-      steps.add(new Step(in.getLong(), Packed.time(in), List.of(), new ArrayList<>()));
+      steps.add(new Step(in.getLong(), PackedBuffer.time(in), List.of(), new ArrayList<>()));
     }
     for (Others other : others) {
       Step step = steps.get(other.step);
@@ -91,7 +91,7 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
    * history stores them.
    */
   static final class Writer {
-    private final Packed heads = new Packed();
+    private final PackedBuffer heads = new PackedBuffer();
     private final Group<TaskUndo.Created> created = new Group<>(new TaskUndo.Created(), 0);
     private final Map<TaskWas, Group<TaskUndo.Changed>> changed = new LinkedHashMap<>();
     private final Map<TaskUndo.Deleted, Group<TaskUndo.Deleted>> deleted = new LinkedHashMap<>();
@@ -165,8 +165,8 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
 
   private static final class Group<U extends TaskUndo> {
     private final U undo;
-    private final Packed counts = new Packed();
-    private final Packed own;
+    private final PackedBuffer counts = new PackedBuffer();
+    private final PackedBuffer own;
     private int step;
     private int count;
 
@@ -177,7 +177,7 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
      */
     Group(U undo, int tasks) {
       this.undo = undo;
-      this.own = new Packed(tasks * undo.length());
+      this.own = new PackedBuffer(tasks * undo.length());
     }
 
     boolean isEmpty() {
@@ -190,7 +190,7 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
      *
      * @param ofStep the index of the commit that changed the task
      */
-    Packed next(int ofStep) {
+    PackedBuffer next(int ofStep) {
       if (ofStep != step) {
         endStep();
         step = ofStep;

@@ -44,13 +44,13 @@ sealed interface TaskUndo {
   /** Undoes the creation of tasks by removing them. */
   record Created() implements TaskUndo {
 
-    static void write(Task after, Packed out) {
+    static void write(Task after, PackedBuffer out) {
       out.add(after.id());
     }
 
     @Override
     public int length() {
-      return Packed.ID;
+      return PackedBuffer.ID;
     }
 
     @Override
@@ -62,7 +62,7 @@ sealed interface TaskUndo {
   /** Undoes a change of the status, desired state or node of tasks. */
   record Changed(TaskWas was) implements TaskUndo {
 
-    void write(Task before, Packed out) {
+    void write(Task before, PackedBuffer out) {
       if (was.state() == null) {
         out.add(before.id());
       } else {
@@ -75,13 +75,15 @@ sealed interface TaskUndo {
 
     @Override
     public int length() {
-      return Packed.ID + (was.state() == null ? 0 : Packed.TIME) + (was.waited() ? Packed.ID : 0);
+      return PackedBuffer.ID
+          + (was.state() == null ? 0 : PackedBuffer.TIME)
+          + (was.waited() ? PackedBuffer.ID : 0);
     }
 
     @Override
     public void takeBack(ByteBuffer own, GoingBack objects) {
       TaskId id = id(own);
-      Instant at = was.state() == null ? null : Packed.time(own);
+      Instant at = was.state() == null ? null : PackedBuffer.time(own);
       Task after =
           (Task)
               Objects.requireNonNull(
@@ -139,7 +141,7 @@ sealed interface TaskUndo {
       return status.container() == null ? null : status.container().exitCode();
     }
 
-    static void write(Task before, Packed out) {
+    static void write(Task before, PackedBuffer out) {
       NodeId node = before.nodeId();
       if (before.slot() instanceof SlotKey.OnNode slot) {
         node = slot.node();
@@ -156,7 +158,7 @@ sealed interface TaskUndo {
 
     @Override
     public int length() {
-      return 3 * Packed.ID + Integer.BYTES + Long.BYTES + 2 * Packed.TIME;
+      return 3 * PackedBuffer.ID + Integer.BYTES + Long.BYTES + 2 * PackedBuffer.TIME;
     }
 
     @Override
@@ -166,8 +168,8 @@ sealed interface TaskUndo {
       NodeId node = node(own);
       SlotKey slot = like.slot() instanceof Numbered ? new Numbered(number) : onNode(node);
       long generation = own.getLong();
-      Instant createdAt = Packed.time(own);
-      Instant at = Packed.time(own);
+      Instant createdAt = PackedBuffer.time(own);
+      Instant at = PackedBuffer.time(own);
       objects.put(
           id,
           with(

@@ -92,7 +92,7 @@ public final class EntrySize {
    * @throws io.swarm4j.model.InvalidSpecException if the entry is too large
    */
   public static void check(long bytes, Change last) {
-    if (bytes <= MAX_BYTES || (bytes <= MAX_BYTES + GRACE && isSlight(last))) {
+    if (bytes <= MAX_BYTES || (bytes <= MAX_BYTES + GRACE && isSmallChange(last))) {
       return;
     }
     Check.of("request")
@@ -120,7 +120,7 @@ public final class EntrySize {
     }
   }
 
-  private static boolean isSlight(Change change) {
+  private static boolean isSmallChange(Change change) {
     return (change.before() != null || change.after() instanceof Task)
         && of(change.after()) - of(change.before()) < 1024;
   }

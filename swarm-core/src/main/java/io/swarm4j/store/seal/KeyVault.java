@@ -52,13 +52,13 @@ public final class KeyVault {
   private final Path directory;
   private final Chance chance = Chance.secure();
   private KeyRing ring;
-  private byte[] keyOfKeys;
+  private byte[] keyEncryptionKey;
   private boolean locked;
 
-  private KeyVault(Path directory, KeyRing ring, byte[] keyOfKeys, boolean locked) {
+  private KeyVault(Path directory, KeyRing ring, byte[] keyEncryptionKey, boolean locked) {
     this.directory = directory;
     this.ring = ring;
-    this.keyOfKeys = keyOfKeys;
+    this.keyEncryptionKey = keyEncryptionKey;
     this.locked = locked;
   }
 
@@ -98,7 +98,7 @@ public final class KeyVault {
     byte[] file = read(directory.resolve(KEYS));
     // Reports a damaged file as not locked. The caller then opens the vault, which reports the
     // damage.
-    return isWhole(file) && file[Long.BYTES] == 1;
+    return hasValidChecksum(file) && file[Long.BYTES] == 1;
   }
 
   /**
@@ -115,7 +115,7 @@ public final class KeyVault {
     if (in.capacity() >= MIN_BYTES) {
       Magic.requireKnownVersion(file.toString(), in.getLong(0), MAGIC);
     }
-    if (!isWhole(in.array()) || in.getLong(0) != MAGIC) {
+    if (!hasValidChecksum(in.array()) || in.getLong(0) != MAGIC) {
       throw new CorruptDataException(
           file
               + " is damaged, and this manager's log cannot be decrypted without it; restore"
@@ -130,7 +130,7 @@ public final class KeyVault {
     return new KeyVault(directory, decrypt(in, key, locked, file), key, locked);
   }
 
-  private static boolean isWhole(byte[] file) {
+  private static boolean hasValidChecksum(byte[] file) {
     return file.length >= MIN_BYTES
         && ByteBuffer.wrap(file).getInt(file.length - Integer.BYTES) == checksum(file);
   }
@@ -204,18 +204,18 @@ public final class KeyVault {
    */
   public synchronized void lock(@Nullable UnlockKey unlockKey) {
     boolean fits =
-        unlockKey == null ? !locked : locked && unlockKey.equals(UnlockKey.of(keyOfKeys));
+        unlockKey == null ? !locked : locked && unlockKey.equals(UnlockKey.of(keyEncryptionKey));
     if (fits) {
       return;
     }
-    byte[] formerKey = keyOfKeys;
+    byte[] formerKey = keyEncryptionKey;
     boolean wasLocked = locked;
-    keyOfKeys = unlockKey == null ? KeyRing.randomKey(chance) : unlockKey.bytes();
+    keyEncryptionKey = unlockKey == null ? KeyRing.randomKey(chance) : unlockKey.bytes();
     locked = unlockKey != null;
     try {
       save();
     } catch (RuntimeException failed) {
-      keyOfKeys = formerKey;
+      keyEncryptionKey = formerKey;
       locked = wasLocked;
       throw failed;
     }
@@ -233,7 +233,7 @@ public final class KeyVault {
     try {
       Files.createDirectories(directory);
       if (!locked) {
-        SafeFile.write(key, keyOfKeys);
+        SafeFile.write(key, keyEncryptionKey);
       }
       SafeFile.write(directory.resolve(KEYS), encrypt());
       if (locked) {
@@ -256,7 +256,8 @@ public final class KeyVault {
             .putInt((int) chance.nextLong())
             .array();
     try {
-      byte[] sealed = cipher(Cipher.ENCRYPT_MODE, keyOfKeys, nonce, locked).doFinal(ring.toBytes());
+      byte[] sealed =
+          cipher(Cipher.ENCRYPT_MODE, keyEncryptionKey, nonce, locked).doFinal(ring.toBytes());
       ByteBuffer out =
           ByteBuffer.allocate(HEADER_BYTES + NONCE_BYTES + sealed.length + Integer.BYTES);
       out.putLong(MAGIC).put((byte) (locked ? 1 : 0)).put(nonce).put(sealed);

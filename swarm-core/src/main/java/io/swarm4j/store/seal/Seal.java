@@ -51,8 +51,8 @@ public final class Seal {
   public static final int OVERHEAD = HEADER_BYTES + TAG_BYTES;
 
   private final Chance chance;
-  private final Supplier<KeyRing> others;
-  private final Map<ByteBuffer, SecretKey> remembered =
+  private final Supplier<KeyRing> missingKeySource;
+  private final Map<ByteBuffer, SecretKey> derivedKeys =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -79,12 +79,12 @@ public final class Seal {
    * Creates a cipher that can fetch missing keys, for a manager that may have missed a key
    * rotation.
    *
-   * @param others called when a message needs a key that the ring does not have, to supply a ring
-   *     with that key; it may block
+   * @param missingKeySource called when a message needs a key that the ring does not have, to
+   *     supply a ring with that key; it may block
    */
-  public Seal(KeyRing ring, Chance secure, Supplier<KeyRing> others) {
+  public Seal(KeyRing ring, Chance secure, Supplier<KeyRing> missingKeySource) {
     this.chance = secure;
-    this.others = others;
+    this.missingKeySource = missingKeySource;
     this.ring = ring;
     this.session = newSession(ring);
   }
@@ -180,7 +180,7 @@ public final class Seal {
   private SecretKey key(int dataKey, byte[] salt) {
     if (!ring.has(dataKey)) {
       // Fetches the missing keys without holding a lock, because the call may block.
-      KeyRing more = others.get();
+      KeyRing more = missingKeySource.get();
       if (more.has(dataKey)) {
         use(more);
       }
@@ -191,7 +191,7 @@ public final class Seal {
   private synchronized SecretKey derived(int dataKey, byte[] salt) {
     ByteBuffer name =
         ByteBuffer.allocate(Integer.BYTES + SALT_BYTES).putInt(dataKey).put(salt).flip();
-    return remembered.computeIfAbsent(name, unknown -> derive(ring.key(dataKey), salt));
+    return derivedKeys.computeIfAbsent(name, unknown -> derive(ring.key(dataKey), salt));
   }
 
   private static SecretKey derive(byte[] dataKey, byte[] salt) {

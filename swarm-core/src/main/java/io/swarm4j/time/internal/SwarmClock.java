@@ -65,7 +65,7 @@ public final class SwarmClock implements Loop {
    */
   private static final Duration FIRST_READINGS = Duration.ofSeconds(30);
 
-  private final Loop own;
+  private final Loop delegate;
   private final Map<Object, RemoteClock> managers = new HashMap<>();
 
   /**
@@ -91,8 +91,8 @@ public final class SwarmClock implements Loop {
    * Creates a clock that wraps the given loop. It shows that loop's own time until it receives the
    * clock times of other managers.
    */
-  public SwarmClock(Loop own) {
-    this.own = own;
+  public SwarmClock(Loop delegate) {
+    this.delegate = delegate;
   }
 
   /**
@@ -100,17 +100,17 @@ public final class SwarmClock implements Loop {
    * SwarmClock}. Otherwise returns the given loop.
    */
   public static Loop unwrap(Loop loop) {
-    return loop instanceof SwarmClock clock ? clock.own : loop;
+    return loop instanceof SwarmClock clock ? clock.delegate : loop;
   }
 
   @Override
   public Instant now() {
-    Instant local = own.now();
+    Instant local = delegate.now();
     Instant agreed = origin;
     if (agreed == null) {
       return local;
     }
-    Instant time = MonotonicTime.now(own).since(agreed);
+    Instant time = MonotonicTime.now(delegate).since(agreed);
     return differ(time, local) ? time : local;
   }
 
@@ -124,10 +124,10 @@ public final class SwarmClock implements Loop {
   public synchronized void vote(Object manager, Instant reading, Set<?> all) {
     managers.put(manager, read(managers.get(manager), reading));
     managers.keySet().retainAll(all);
-    lastReadings.put(manager, MonotonicTime.now(own).originOf(reading));
+    lastReadings.put(manager, MonotonicTime.now(delegate).originOf(reading));
     lastReadings.keySet().retainAll(all);
     managerCount = all.size();
-    votingSince = votingSince == null ? MonotonicTime.now(own) : votingSince;
+    votingSince = votingSince == null ? MonotonicTime.now(delegate) : votingSince;
     List<Instant> votes = new ArrayList<>();
     managers.values().forEach(clock -> votes.add(clock.origin()));
     RemoteClock before = leader;
@@ -187,7 +187,7 @@ public final class SwarmClock implements Loop {
   }
 
   private Instant timeOf(Instant clockOrigin, Instant now) {
-    Instant time = MonotonicTime.now(own).since(clockOrigin);
+    Instant time = MonotonicTime.now(delegate).since(clockOrigin);
     return differ(time, now) ? time : now;
   }
 
@@ -203,7 +203,7 @@ public final class SwarmClock implements Loop {
     int majority = managerCount / 2 + 1;
     List<Instant> origins = sortedOrigins();
     if (origins.size() < majority) {
-      return MonotonicTime.now(own).isBefore(votingSince.plus(FIRST_READINGS))
+      return MonotonicTime.now(delegate).isBefore(votingSince.plus(FIRST_READINGS))
           ? Optional.empty()
           : Optional.of(
               "schedules wait because only "
@@ -231,7 +231,7 @@ public final class SwarmClock implements Loop {
    * required so that a wrong clock cannot become that tie-breaker.
    */
   public synchronized void followOwn(Instant reading) {
-    Instant announced = MonotonicTime.now(own).originOf(reading);
+    Instant announced = MonotonicTime.now(delegate).originOf(reading);
     if (2 * sortedOrigins().stream().filter(each -> !differ(each, announced)).count()
         > managerCount) {
       follow(reading);
@@ -279,7 +279,7 @@ public final class SwarmClock implements Loop {
 
   private void agree(@Nullable Instant agreed) {
     origin = agreed;
-    Duration error = Duration.between(now(), own.now());
+    Duration error = Duration.between(now(), delegate.now());
     boolean wrong = error.abs().compareTo(TOLERANCE.multipliedBy(2)) > 0;
     if (wrong && !warned) {
       LOG.warn(
@@ -292,7 +292,7 @@ public final class SwarmClock implements Loop {
   }
 
   private RemoteClock read(@Nullable RemoteClock known, Instant reading) {
-    MonotonicTime now = MonotonicTime.now(own);
+    MonotonicTime now = MonotonicTime.now(delegate);
     Instant seen = now.originOf(reading);
     if (known == null) {
       Instant present = now.originOf(now());
@@ -328,26 +328,26 @@ public final class SwarmClock implements Loop {
 
   @Override
   public long nanoTime() {
-    return own.nanoTime();
+    return delegate.nanoTime();
   }
 
   @Override
   public void execute(Runnable task) {
-    own.execute(task);
+    delegate.execute(task);
   }
 
   @Override
   public Timer schedule(Duration delay, Runnable task) {
-    return own.schedule(delay, task);
+    return delegate.schedule(delay, task);
   }
 
   @Override
   public boolean isCurrent() {
-    return own.isCurrent();
+    return delegate.isCurrent();
   }
 
   @Override
   public void close() {
-    own.close();
+    delegate.close();
   }
 }

@@ -77,7 +77,7 @@ public final class PendingDeletions {
   public static boolean blocks(State state, Task task) {
     if (task.state() != TaskState.ASSIGNED
         || !task.isDesiredAlive()
-        || !VolumeHomes.isKept(state.specOf(task))) {
+        || !VolumeHomes.hasLocalData(state.specOf(task))) {
       return false;
     }
     ScopeId scope = idOf(state, task.scope());

@@ -33,7 +33,7 @@ public final class VolumeClaims {
    * number or higher is not added to an existing volume. A job can have any number of slots, so the
    * list would otherwise grow without bound.
    */
-  private static final int MAX_OF_JOB = 1_000;
+  private static final int MAX_JOB_SLOTS_WITH_CLAIMS = 1_000;
 
   private VolumeClaims() {}
 
@@ -121,7 +121,7 @@ public final class VolumeClaims {
     };
   }
 
-  private static boolean isAtWork(Task task) {
+  private static boolean isActive(Task task) {
     return task.isDesiredAlive() && hasStarted(task) && !task.state().isTerminal();
   }
 
@@ -136,7 +136,7 @@ public final class VolumeClaims {
     List<Task> tasks = tx.tasksIn(service, slot);
     Task user =
         tasks.stream()
-            .filter(VolumeClaims::isAtWork)
+            .filter(VolumeClaims::isActive)
             .max(Comparator.comparingLong(Task::generation))
             .orElse(null);
     if (user == null
@@ -158,11 +158,11 @@ public final class VolumeClaims {
    */
   public static void adopt(Transaction tx) {
     for (Service service : tx.services()) {
-      if (VolumeHomes.isEverKept(service)) {
+      if (VolumeHomes.hasLocalDataInAnySpec(service)) {
         tx.tasksOf(service.id()).stream()
             .filter(VolumeHomes::hasRun)
             .sorted(
-                Comparator.comparing(VolumeClaims::isAtWork)
+                Comparator.comparing(VolumeClaims::isActive)
                     .thenComparingLong(Task::generation)
                     .reversed())
             .forEach(task -> record(tx, task, Occasion.ADOPTED));
@@ -179,7 +179,7 @@ public final class VolumeClaims {
   public static void nodeRemoved(Transaction tx, NodeId node) {
     for (Volume volume : tx.volumes()) {
       if (volume.home().equals(node)) {
-        keep(
+        replaceClaims(
             tx,
             volume,
             volume.claims().stream()
@@ -290,7 +290,7 @@ public final class VolumeClaims {
     if (own != null) {
       List<Claim> others = new ArrayList<>(own.claims());
       others.remove(claim(own, name));
-      keep(tx, own, others);
+      replaceClaims(tx, own, others);
     }
     String filled = name.forTask(task, node);
     VolumeId id = VolumeId.of(task.scope(), filled, node.id());
@@ -300,7 +300,7 @@ public final class VolumeClaims {
           new Volume(id, Meta.NEW.in(task.scope()), filled, node.id(), node.hostname(), List.of());
     } else if (name.spec().mode().isJob()
         && task.slot() instanceof SlotKey.Numbered slot
-        && slot.number() >= MAX_OF_JOB) {
+        && slot.number() >= MAX_JOB_SLOTS_WITH_CLAIMS) {
       return;
     }
     Volume left = away && occasion == Occasion.STARTED ? data : null;
@@ -320,7 +320,7 @@ public final class VolumeClaims {
    * the volume. A volume without claims normally stays in the store, because its node still has the
    * data. Such a volume is deleted only if that node has been removed.
    */
-  private static void keep(Transaction tx, Volume volume, List<Claim> claims) {
+  private static void replaceClaims(Transaction tx, Volume volume, List<Claim> claims) {
     if (claims.isEmpty() && tx.node(volume.home()) == null) {
       tx.delete(volume.id());
     } else if (!claims.equals(volume.claims())) {

@@ -30,16 +30,16 @@ public final class VolumeHomes {
    * Returns whether the current spec or any retained earlier spec of the service mounts a named
    * local volume.
    */
-  public static boolean isEverKept(Service service) {
-    return isKept(service.spec())
-        || service.history().stream().anyMatch(revision -> isKept(revision.spec()));
+  public static boolean hasLocalDataInAnySpec(Service service) {
+    return hasLocalData(service.spec())
+        || service.history().stream().anyMatch(revision -> hasLocalData(revision.spec()));
   }
 
   /**
    * Returns whether the spec mounts a named local volume, so that its tasks keep data on their
    * node.
    */
-  public static boolean isKept(ServiceSpec spec) {
+  public static boolean hasLocalData(ServiceSpec spec) {
     // Uses a plain loop instead of a stream, because this runs for every new task.
     for (Mount mount : spec.task().container().mounts()) {
       if (mount.isLocalData()) {
@@ -133,7 +133,7 @@ public final class VolumeHomes {
         || state.node(node) != null
         || !task.state().isBefore(TaskState.ASSIGNED)
         || !(task.slot() instanceof SlotKey.Numbered)
-        || !node.equals(onlyHome(state, task))) {
+        || !node.equals(requiredHome(state, task))) {
       return "";
     }
     String hostname =
@@ -186,9 +186,9 @@ public final class VolumeHomes {
    * Returns the node to which the slot's next task is pinned because the service requires its local
    * data, or null if the task may run on any node.
    */
-  public static @Nullable NodeId onlyHome(
+  public static @Nullable NodeId requiredHome(
       State state, ServiceId service, ServiceSpec spec, SlotKey slot) {
-    return isKept(spec) && isRequired(state, service, spec)
+    return hasLocalData(spec) && isRequired(state, service, spec)
         ? home(state, service, spec, slot, true)
         : null;
   }
@@ -197,8 +197,8 @@ public final class VolumeHomes {
    * Returns the node that has the task's volume data, if the service requires the task to run on
    * that node. Returns null if the volumes do not restrict the task to one node.
    */
-  public static @Nullable NodeId onlyHome(State state, Task task) {
-    return isKept(state.specOf(task)) && isRequired(state, task) ? home(state, task) : null;
+  public static @Nullable NodeId requiredHome(State state, Task task) {
+    return hasLocalData(state.specOf(task)) && isRequired(state, task) ? home(state, task) : null;
   }
 
   /**

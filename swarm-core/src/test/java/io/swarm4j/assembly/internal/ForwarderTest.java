@@ -203,7 +203,7 @@ class ForwarderTest {
     Manager lost = follower("lost", logs.get(0));
     Manager heir = follower("heir", logs.get(1));
     Forwarder way = forwarder(heir);
-    heir.store().onLeadership(new OnGain(way::leads));
+    heir.store().onLeadership(new OnGain(way::onLeadershipGained));
     lost.open();
     heir.open();
     time.settle();

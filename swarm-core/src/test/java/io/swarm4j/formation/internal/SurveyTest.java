@@ -52,11 +52,12 @@ class SurveyTest {
 
   @Test
   void onlyTheLowestAddressFoundsAndOnlyIfAllAreEmpty() {
-    assertThat(survey(empty(1), empty(2), empty(3)).shallFound()).isTrue();
-    assertThat(survey(empty(2), empty(1), empty(3)).shallFound()).isFalse();
-    assertThat(survey(empty(1), empty(2), null).shallFound()).isFalse();
+    assertThat(survey(empty(1), empty(2), empty(3)).shouldFound()).isTrue();
+    assertThat(survey(empty(2), empty(1), empty(3)).shouldFound()).isFalse();
+    assertThat(survey(empty(1), empty(2), null).shouldFound()).isFalse();
     for (Phase phase : List.of(ENTERING, FORMING, FORMED)) {
-      assertThat(survey(empty(1), empty(2), member(3, phase, "s", STOPPED)).shallFound()).isFalse();
+      assertThat(survey(empty(1), empty(2), member(3, phase, "s", STOPPED)).shouldFound())
+          .isFalse();
     }
   }
 
@@ -64,7 +65,7 @@ class SurveyTest {
   void aMemberThatKnowsItsClusterFoundsNoneAndJoinsNoOther() {
     required = "s";
     Survey allEmpty = survey(empty(1), empty(2), empty(3));
-    assertThat(allEmpty.shallFound()).isFalse();
+    assertThat(allEmpty.shouldFound()).isFalse();
     assertThat(allEmpty.obstacles().toString()).contains("belongs to the configured cluster s");
     for (Phase phase : List.of(FORMING, FORMED)) {
       assertThat(survey(empty(1), member(2, phase, "t", LEADING), empty(3)).leaderToJoin())
@@ -89,7 +90,7 @@ class SurveyTest {
   void twoAddressesOfOneMemberCountOnceAndAreNamed() {
     Survey survey = survey(empty(1), empty(2), empty(2));
 
-    assertThat(survey.shallFound()).isFalse();
+    assertThat(survey.shouldFound()).isFalse();
     assertThat(survey.conflicts())
         .containsExactly("b and c are the same member: list each member once");
   }
@@ -106,11 +107,11 @@ class SurveyTest {
   void aNameMustResolveToTheExpectedNumberAndAllOfItsAddressesMustAnswer() {
     members = MemberList.named("app:2377", 3);
 
-    assertThat(survey(empty(1), empty(2)).shallFound()).isFalse();
+    assertThat(survey(empty(1), empty(2)).shouldFound()).isFalse();
     assertThat(survey(empty(1), empty(2)).obstacles())
         .containsExactly("waits for 1 more of 3 members: app:2377 resolves to [a, b]");
-    assertThat(survey(empty(1), empty(2), empty(3), null).shallFound()).isFalse();
-    assertThat(survey(empty(1), empty(2), empty(3), empty(4)).shallFound()).isTrue();
+    assertThat(survey(empty(1), empty(2), empty(3), null).shouldFound()).isFalse();
+    assertThat(survey(empty(1), empty(2), empty(3), empty(4)).shouldFound()).isTrue();
   }
 
   @Test

@@ -70,7 +70,7 @@ public final class AllocationAudit {
     AllocationAudit audit = new AllocationAudit();
     audit.revision = state.revision();
     AllocationCheck.verifyNetworks(state, defect);
-    state.networks().forEach(audit::learn);
+    state.networks().forEach(audit::loadPools);
     state.services().forEach(service -> audit.take(state, service, defect));
     state.tasks().forEach(task -> audit.take(task, defect));
     state.nodes().forEach(node -> audit.take(node, defect));
@@ -137,7 +137,7 @@ public final class AllocationAudit {
     }
   }
 
-  private void learn(Network network) {
+  private void loadPools(Network network) {
     pools.put(network.id(), network.pools().stream().map(AddressPool::new).toList());
   }
 
@@ -149,12 +149,12 @@ public final class AllocationAudit {
     pools.remove(id);
     Network network = state.network(id);
     if (network != null) {
-      learn(network);
+      loadPools(network);
     }
     holders.forEach(
         (claim, holder) -> {
           if (claim instanceof Address address && address.network().equals(id)) {
-            mustFit(address, holder, defect);
+            checkInPool(address, holder, defect);
           }
         });
   }
@@ -179,14 +179,14 @@ public final class AllocationAudit {
       defect.accept(claim + " is assigned to both " + other + " and " + id);
     }
     if (claim instanceof Address address) {
-      mustFit(address, id, defect);
+      checkInPool(address, id, defect);
     } else if (claim instanceof Port port && port.key().port() == 0) {
       defect.accept(
           "service " + id + " has a published port without a number in its endpoint: " + port);
     }
   }
 
-  private void mustFit(Address address, Id holder, Consumer<String> defect) {
+  private void checkInPool(Address address, Id holder, Consumer<String> defect) {
     if (pools.getOrDefault(address.network(), List.of()).stream()
         .noneMatch(pool -> pool.isUsable(address.ip()))) {
       defect.accept(address + ", held by " + holder + ", is not a usable address of that network");

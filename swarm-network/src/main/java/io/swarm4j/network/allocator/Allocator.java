@@ -42,7 +42,7 @@ public final class Allocator implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     if (session != null) {
       for (Change change : changes) {
-        session.allocations.absorb(change, tx);
+        session.allocations.recordChange(change, tx);
       }
       work(tx);
     }

@@ -36,24 +36,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The in-memory state of an {@link Allocator} while its manager is the leader. It consists of the
- * owners of subnets, addresses and ports, and the queues of objects that still need an allocation.
+ * The in-memory state of an {@link Allocator} during one leadership: the owners of subnets,
+ * addresses and ports, and the queues of objects that still need an allocation.
  *
- * <p>{@link #absorb} adds changed objects to the queues, and {@link #work} processes them. Networks
- * come first, then services, retries of failed allocations, new tasks and finally nodes. Both
- * methods run on the leader's control loop.
- *
- * <p>The work stops when the transaction is full, and continues in the next iteration of the loop.
- * A large batch therefore takes several log entries instead of one entry of unbounded size.
+ * <p>{@link #recordChange} records changes in the queues, and {@link #work} processes the queues in
+ * the order networks, services, waiting objects, new tasks and nodes. Both run on the leader's
+ * control loop. Work stops when the transaction is full and continues in the next turn, so a large
+ * batch takes several log entries instead of one unbounded entry.
  */
 final class AllocatorState {
   private static final Logger LOG = LoggerFactory.getLogger(Allocator.class);
 
   private final Waiters waiters = new Waiters();
-  private final NetworkBook networks;
-  private final ServiceBook services;
-  private final TaskBook tasks;
-  private final NodeBook nodes;
+  private final NetworkAllocations networks;
+  private final ServiceAllocations services;
+  private final TaskAllocations tasks;
+  private final NodeAllocations nodes;
   private final boolean addressForEveryNode;
 
   private final LinkedHashSet<NetworkId> dirtyNetworks = new LinkedHashSet<>();
@@ -81,7 +79,7 @@ final class AllocatorState {
     now = tx.now();
     CoolDown coolDown = new CoolDown(options.coolDown(), () -> now);
     networks =
-        new NetworkBook(
+        new NetworkAllocations(
             new SubnetAllocator(options.foreignRoutes()),
             new AddressAllocator(coolDown),
             waiters,
@@ -92,11 +90,11 @@ final class AllocatorState {
                       cooled.run();
                       work.accept(later);
                     }));
-    services = new ServiceBook(networks, waiters, options);
-    tasks = new TaskBook(networks, services, tx, options, control.ids());
-    nodes = new NodeBook(networks);
+    services = new ServiceAllocations(networks, waiters, options);
+    tasks = new TaskAllocations(networks, services, tx, options, control.ids());
+    nodes = new NodeAllocations(networks);
     addressForEveryNode = options.addressForEveryNode();
-    networks.noteHosts(tx);
+    networks.reloadHostSubnets(tx);
     for (Network network : tx.networks()) {
       networks.note(network);
       if (network.spec().ingress() || !network.pools().isEmpty()) {
@@ -148,11 +146,11 @@ final class AllocatorState {
     }
   }
 
-  NetworkBook networks() {
+  NetworkAllocations networks() {
     return networks;
   }
 
-  ServiceBook services() {
+  ServiceAllocations services() {
     return services;
   }
 
@@ -160,7 +158,7 @@ final class AllocatorState {
    * Updates the allocations and the work queues for a change in the store, whichever component made
    * the change.
    */
-  void absorb(Change change, Transaction tx) {
+  void recordChange(Change change, Transaction tx) {
     now = tx.now();
     StoreObject latest = change.latest();
     if (latest instanceof Task) {
@@ -293,7 +291,7 @@ final class AllocatorState {
     tasks.startTurn(tx);
     if (hostsChanged) {
       hostsChanged = false;
-      networks.noteHosts(tx);
+      networks.reloadHostSubnets(tx);
       waiters.freed(Shortage.Scarce.NETWORKS);
     }
     for (ServiceId id : drainedServices) {
@@ -348,7 +346,7 @@ final class AllocatorState {
     if (dirtyServices.isEmpty()) {
       return true;
     }
-    Set<PortKey> spoken = spokenPorts(tx);
+    Set<PortKey> spoken = requestedPorts(tx);
     Iterator<ServiceId> queue = dirtyServices.iterator();
     while (queue.hasNext()) {
       if (tx.isFull()) {
@@ -370,7 +368,7 @@ final class AllocatorState {
    * Returns the explicitly numbered published ports of the services that are still waiting for
    * allocation. These ports must not be assigned dynamically to other services.
    */
-  private Set<PortKey> spokenPorts(Transaction tx) {
+  private Set<PortKey> requestedPorts(Transaction tx) {
     Set<PortKey> spoken = new HashSet<>();
     for (ServiceId id : dirtyServices) {
       Service service = tx.service(id);

@@ -77,7 +77,7 @@ public final class OverlayKeys implements Reconciler {
   private void rotate(Transaction tx) {
     next = null;
     Control leader = control;
-    if (leader == null || !isAskedFor(tx)) {
+    if (leader == null || !hasEncryptedNetwork(tx)) {
       return;
     }
     Cluster cluster = tx.cluster();
@@ -95,7 +95,7 @@ public final class OverlayKeys implements Reconciler {
     return keys.get(keys.size() - 1).madeAt().plus(PERIOD);
   }
 
-  private static boolean isAskedFor(State state) {
+  private static boolean hasEncryptedNetwork(State state) {
     return state.networks().stream().anyMatch(network -> network.spec().encrypted());
   }
 

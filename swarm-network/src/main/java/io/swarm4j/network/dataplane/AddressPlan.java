@@ -93,9 +93,9 @@ public final class AddressPlan implements AutoCloseable {
    *
    * @param ingress the current subnet of the swarm's ingress network
    */
-  void settle(Transaction tx, Subnet ingress) {
+  void moveIntoBlock(Transaction tx, Subnet ingress) {
     if (block != null && !block.covers(ingress)) {
-      new Renumbering(new Subnet(ingress.first(), PREFIX), block).carryOut(tx);
+      new Renumbering(new Subnet(ingress.first(), PREFIX), block).apply(tx);
     }
   }
 

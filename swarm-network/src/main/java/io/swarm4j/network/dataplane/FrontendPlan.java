@@ -64,13 +64,13 @@ public final class FrontendPlan {
    * The host-mode ports that cannot be opened because another node with the same address already
    * uses them.
    */
-  private final List<ServiceFrontend> taken = new ArrayList<>();
+  private final List<ServiceFrontend> conflictingHostPorts = new ArrayList<>();
 
   /**
    * The published UDP ports whose tasks all run on other machines, to which the user-space data
    * plane cannot forward datagrams.
    */
-  private final Set<ServiceFrontend> unreached = new LinkedHashSet<>();
+  private final Set<ServiceFrontend> unreachableUdpPorts = new LinkedHashSet<>();
 
   private FrontendPlan(View view, EndpointTable endpoints, MachineAddresses machine) {
     this.view = view;
@@ -117,10 +117,10 @@ public final class FrontendPlan {
     boolean apart = Set.copyOf(addresses.values()).size() == addresses.size();
     Set<String> ofOneNode = new HashSet<>();
     for (ServiceFrontend place : endpoints.frontends()) {
-      if (isCarried(place)) {
+      if (isSupported(place)) {
         ServiceBalancing how = balancing(view, place.service());
         if (how.options().sameNodeFirst() && isOpenOnAllNodes(place) && apart) {
-          NodeId here = firstHere();
+          NodeId here = firstLocalNode();
           addresses.forEach(
               (node, address) -> {
                 List<InetSocketAddress> binds = new ArrayList<>();
@@ -141,7 +141,7 @@ public final class FrontendPlan {
         }
         if (place.kind() == ServiceFrontend.Kind.HOST
             && !ofOneNode.add(place.protocol() + " " + binds)) {
-          taken.add(place);
+          conflictingHostPorts.add(place);
         } else {
           frontends.add(frontend(place, how, binds, null));
         }
@@ -149,7 +149,7 @@ public final class FrontendPlan {
     }
   }
 
-  private @Nullable NodeId firstHere() {
+  private @Nullable NodeId firstLocalNode() {
     return view.nodes().stream()
         .filter(node -> !address(node).isEmpty() && !machine.neighbours().elsewhere().test(node))
         .map(Node::id)
@@ -181,7 +181,7 @@ public final class FrontendPlan {
     return node != null && machine.neighbours().elsewhere().test(node);
   }
 
-  private boolean isCarried(ServiceFrontend place) {
+  private boolean isSupported(ServiceFrontend place) {
     return switch (place.kind()) {
       case ADDRESS -> false;
       // Serves UDP on a virtual address only if the address really exists on this machine.
@@ -266,7 +266,7 @@ public final class FrontendPlan {
       String own = addresses.get(place.node());
       if (own != null) {
         binds.add(socket(own, place.port()));
-        if (place.node().equals(firstHere())) {
+        if (place.node().equals(firstLocalNode())) {
           binds.addAll(outside(place));
         }
       }
@@ -306,7 +306,7 @@ public final class FrontendPlan {
           ports == null
               ? new InetSocketAddress(backend.address().toInetAddress(), backend.port())
               : ports.find(backend.address(), backend.port());
-      if (at != null && (machine.held().test(backend.address()) || isTold(backend))) {
+      if (at != null && (machine.held().test(backend.address()) || isReportedAddress(backend))) {
         backends.add(
             new Backend(backend.task().toString(), at, backend.node().equals(node), weight));
       }
@@ -314,12 +314,12 @@ public final class FrontendPlan {
     if (backends.isEmpty()
         && place.kind() == ServiceFrontend.Kind.PUBLISHED
         && place.backends().stream().anyMatch(backend -> isElsewhere(backend.node()))) {
-      unreached.add(place);
+      unreachableUdpPorts.add(place);
     }
     return backends;
   }
 
-  private boolean isTold(ServiceFrontend.Backend backend) {
+  private boolean isReportedAddress(ServiceFrontend.Backend backend) {
     Task task = view.task(backend.task());
     ContainerStatus container = task == null ? null : task.status().container();
     return container != null && backend.address().equals(container.address());
@@ -405,7 +405,7 @@ public final class FrontendPlan {
               failure.address(),
               String.valueOf(failure.cause().getMessage())));
     }
-    for (ServiceFrontend place : unreached) {
+    for (ServiceFrontend place : unreachableUdpPorts) {
       problems.add(
           closed(
               services.get(place.id()),
@@ -415,7 +415,7 @@ public final class FrontendPlan {
                   + " service runs on this machine; run a task on each node, or use the kernel's"
                   + " data plane"));
     }
-    for (ServiceFrontend place : taken) {
+    for (ServiceFrontend place : conflictingHostPorts) {
       Node node = place.node() == null ? null : view.node(place.node());
       if (node != null) {
         problems.add(

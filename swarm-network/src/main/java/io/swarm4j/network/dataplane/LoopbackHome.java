@@ -57,7 +57,7 @@ public final class LoopbackHome implements Reconciler, AutoCloseable {
     if (plan == null) {
       plan = AddressPlan.leaseNear(mine.first());
     }
-    plan.settle(tx, mine);
+    plan.moveIntoBlock(tx, mine);
   }
 
   @Override

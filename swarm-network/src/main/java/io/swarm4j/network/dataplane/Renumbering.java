@@ -36,7 +36,7 @@ final class Renumbering {
    * however many objects change, because a partial move would leave addresses outside their
    * networks.
    */
-  void carryOut(Transaction tx) {
+  void apply(Transaction tx) {
     Cluster cluster = tx.cluster();
     tx.put(
         cluster.withSpec(

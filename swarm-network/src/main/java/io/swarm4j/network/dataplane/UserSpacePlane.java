@@ -61,7 +61,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
    * the swarm's state. A task is normally removed from the load balancer before it is stopped.
    * After this time, the task is stopped anyway.
    */
-  private static final Duration WITHDRAWAL_LEASE = Duration.ofSeconds(5);
+  private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(5);
 
   /** The delay before ports that could not be opened are tried again. */
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -83,7 +83,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private final Set<TaskId> lingering = new HashSet<>();
 
   private final Set<NodeId> halted = new HashSet<>();
-  private final List<Spectator> spectators = new ArrayList<>();
+  private final List<RevisionWaiter> revisionWaiters = new ArrayList<>();
   private final List<CompletableFuture<@Nullable Void>> settling = new ArrayList<>();
   private final TrafficMeter meter = new TrafficMeter();
   private volatile @Nullable Balancer balancer;
@@ -95,7 +95,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private boolean retrying;
   private volatile boolean closed;
 
-  private record Spectator(long revision, CompletableFuture<@Nullable Void> done) {}
+  private record RevisionWaiter(long revision, CompletableFuture<@Nullable Void> done) {}
 
   private record Waiting(Task task, long revision, CompletableFuture<Void> done) {}
 
@@ -219,7 +219,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     names.follow(commit);
     dirty |= !endpoints.apply(commit.changes(), view).isEmpty();
     for (Change change : commit.changes()) {
-      dirty |= change.latest() instanceof Node && opensElsewhere(change);
+      dirty |= change.latest() instanceof Node && changesNodeAddress(change);
       if (change.latest() instanceof Task task) {
         cutIfEnded(task.id());
       }
@@ -227,7 +227,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     apply();
   }
 
-  private static boolean opensElsewhere(Change change) {
+  private static boolean changesNodeAddress(Change change) {
     return !(change.before() instanceof Node before
         && change.after() instanceof Node after
         && FrontendPlan.address(before).equals(FrontendPlan.address(after))
@@ -307,7 +307,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       settling.forEach(done -> done.complete(null));
       settling.clear();
     }
-    spectators.removeIf(
+    revisionWaiters.removeIf(
         spectator -> {
           if (spectator.revision() > revision) {
             return false;
@@ -372,7 +372,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
           } else {
             waiting.add(entry);
             loop.schedule(
-                WITHDRAWAL_LEASE,
+                APPLY_TIMEOUT,
                 () -> {
                   if (waiting.remove(entry)) {
                     LOG.warn(
@@ -393,21 +393,21 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
    * method may be called from any thread.
    */
   public CompletionStage<@Nullable Void> inForce(long revision) {
-    return balanced(revision).thenCompose(done -> named());
+    return whenBalancerReady(revision).thenCompose(done -> whenNamesReady());
   }
 
-  private CompletionStage<@Nullable Void> named() {
+  private CompletionStage<@Nullable Void> whenNamesReady() {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     Callbacks.thenRun(names.settled(), () -> done.complete(null));
     if (closed) {
       done.complete(null);
     } else if (!done.isDone()) {
-      loop.schedule(WITHDRAWAL_LEASE, () -> done.complete(null));
+      loop.schedule(APPLY_TIMEOUT, () -> done.complete(null));
     }
     return done;
   }
 
-  private CompletionStage<@Nullable Void> balanced(long revision) {
+  private CompletionStage<@Nullable Void> whenBalancerReady(long revision) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     if (revision <= applied || closed) {
       done.complete(null);
@@ -418,8 +418,8 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
           if (revision <= applied || closed) {
             done.complete(null);
           } else {
-            spectators.add(new Spectator(revision, done));
-            loop.schedule(WITHDRAWAL_LEASE, () -> done.complete(null));
+            revisionWaiters.add(new RevisionWaiter(revision, done));
+            loop.schedule(APPLY_TIMEOUT, () -> done.complete(null));
           }
         });
     return done;
@@ -544,7 +544,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
         () -> {
           waiting.forEach(entry -> entry.done().complete(null));
           waiting.clear();
-          spectators.forEach(spectator -> spectator.done().complete(null));
+          revisionWaiters.forEach(spectator -> spectator.done().complete(null));
           settling.forEach(done -> done.complete(null));
           names.close();
           last.complete(balancer);

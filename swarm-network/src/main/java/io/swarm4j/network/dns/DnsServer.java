@@ -75,7 +75,7 @@ public final class DnsServer implements AutoCloseable {
 
   private record Bound(
       InetSocketAddress actual,
-      Exchange exchange,
+      QueryHandler exchange,
       UdpSocket udp,
       TcpListener tcp,
       Channel acceptor) {
@@ -207,8 +207,8 @@ public final class DnsServer implements AutoCloseable {
 
   private CompletableFuture<?> open(
       InetSocketAddress address, List<NetworkId> networks, List<Failure> failures, int tries) {
-    Exchange exchange =
-        new Exchange(
+    QueryHandler exchange =
+        new QueryHandler(
             loop, holders, askers, responder, udpForwarder, tcpForwarder, queries, networks);
     CompletableFuture<Void> done = new CompletableFuture<>();
     UdpSocket udp;

@@ -51,7 +51,7 @@ final class Responder {
 
   static final int LARGEST_MESSAGE = 65_535;
   private static final int OPT_BYTES = 11;
-  private static final int MAX_VIEWPOINTS = 4096;
+  private static final int MAX_NETWORK_SETS = 4096;
 
   private final Zone zone;
   private final BooleanSupplier forwards;
@@ -172,7 +172,7 @@ final class Responder {
       return zone.answerRouter(name, query.type(), asker);
     }
     if (answer != null && answer.code() == Wire.NO_ERROR) {
-      if (tables.size() == MAX_VIEWPOINTS) {
+      if (tables.size() == MAX_NETWORK_SETS) {
         tables.clear();
       }
       tables

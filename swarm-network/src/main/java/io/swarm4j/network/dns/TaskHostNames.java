@@ -25,7 +25,7 @@ final class TaskHostNames {
    * Matches the prefix of a host name template that is the same for all tasks of a service. The
    * prefix consists of literal text and the placeholders for the service's name and id.
    */
-  private static final Pattern ALIKE =
+  private static final Pattern COMMON_PREFIX =
       Pattern.compile("(?:[^{]++|\\{\\{ *\\.Service\\.(?:Name|ID) *}}){0,100}+");
 
   /**
@@ -68,7 +68,7 @@ final class TaskHostNames {
     if (template == null) {
       return null;
     }
-    Matcher alike = ALIKE.matcher(template);
+    Matcher alike = COMMON_PREFIX.matcher(template);
     String begin = alike.lookingAt() ? expand(alike.group(), service, spec, field -> "") : null;
     return begin == null ? "" : ContainerHostName.of(NameIndex.lower(begin.stripTrailing()), true);
   }

@@ -29,7 +29,7 @@ final class TcpForwarder {
 
   private final IoEventLoop loop;
   private final Upstreams upstreams;
-  private int underWay;
+  private int pendingQueries;
 
   TcpForwarder(IoEventLoop loop, Upstreams upstreams) {
     this.loop = loop;
@@ -45,17 +45,17 @@ final class TcpForwarder {
       int questionEnd,
       @Nullable InetSocketAddress resolver,
       Consumer<byte[]> whenDone) {
-    if (underWay >= MAX_IN_PROGRESS) {
+    if (pendingQueries >= MAX_IN_PROGRESS) {
       whenDone.accept(Wire.failure(query, questionEnd));
       return;
     }
-    underWay++;
+    pendingQueries++;
     ask(
         upstreams.or(resolver),
         query,
         new byte[0],
         reply -> {
-          underWay--;
+          pendingQueries--;
           whenDone.accept(reply.length == 0 ? Wire.failure(query, questionEnd) : reply);
         });
   }
@@ -75,8 +75,8 @@ final class TcpForwarder {
       return;
     }
     List<InetSocketAddress> others = servers.subList(1, servers.size());
-    Dialogue dialogue =
-        new Dialogue(
+    ReplyHandler dialogue =
+        new ReplyHandler(
             reply -> {
               if (reply.length == 0) {
                 ask(others, query, declined, whenDone);
@@ -118,11 +118,11 @@ final class TcpForwarder {
    * Receives the single reply on an upstream connection, or reports an empty reply if the
    * connection closes first.
    */
-  private static final class Dialogue extends SimpleChannelInboundHandler<ByteBuf> {
+  private static final class ReplyHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private final Consumer<byte[]> whenDone;
     private boolean done;
 
-    Dialogue(Consumer<byte[]> whenDone) {
+    ReplyHandler(Consumer<byte[]> whenDone) {
       this.whenDone = whenDone;
     }
 

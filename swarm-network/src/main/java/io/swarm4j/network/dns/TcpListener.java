@@ -31,11 +31,11 @@ final class TcpListener {
   private static final int MAX_IN_PROGRESS = 16;
 
   private final IoEventLoop loop;
-  private final Exchange exchange;
+  private final QueryHandler exchange;
   private final ChannelGroup connections;
   private final ByteBuffer reply = ByteBuffer.allocate(Responder.LARGEST_MESSAGE);
 
-  TcpListener(IoEventLoop loop, Exchange exchange) {
+  TcpListener(IoEventLoop loop, QueryHandler exchange) {
     this.loop = loop;
     this.exchange = exchange;
     this.connections = new DefaultChannelGroup(loop);

@@ -43,7 +43,7 @@ final class UdpForwarder implements AutoCloseable {
   private final Map<InetSocketAddress, List<UpstreamSocket>> sockets = new HashMap<>();
   private final ArrayDeque<Attempt> queue = new ArrayDeque<>();
   private final Map<Object, Integer> byAsker = new HashMap<>();
-  private int underWay;
+  private int pendingQueries;
 
   UdpForwarder(IoEventLoop loop, Upstreams upstreams, Chance chance) {
     this.loop = loop;
@@ -86,7 +86,7 @@ final class UdpForwarder implements AutoCloseable {
     void succeed(byte[] reply) {
       if (!done) {
         done = true;
-        underWay--;
+        pendingQueries--;
         byAsker.computeIfPresent(asker, (key, count) -> count == 1 ? null : count - 1);
         reply[0] = query[0];
         reply[1] = query[1];
@@ -130,11 +130,11 @@ final class UdpForwarder implements AutoCloseable {
       Object asker,
       @Nullable InetSocketAddress resolver,
       Consumer<byte[]> whenDone) {
-    if (underWay >= MAX_IN_PROGRESS || byAsker.getOrDefault(asker, 0) >= MAX_FOR_ONE_ASKER) {
+    if (pendingQueries >= MAX_IN_PROGRESS || byAsker.getOrDefault(asker, 0) >= MAX_FOR_ONE_ASKER) {
       whenDone.accept(Wire.failure(query, questionEnd));
       return;
     }
-    underWay++;
+    pendingQueries++;
     byAsker.merge(asker, 1, Integer::sum);
     send(new Pending(query, questionEnd, asker, upstreams.or(resolver), whenDone));
   }

@@ -29,26 +29,26 @@ final class UdpSocket extends LoopSocket {
    * The socket counts as busy once a single read event delivers this many queries. Further queries
    * are then likely to follow immediately.
    */
-  private static final int MANY = 4;
+  private static final int BUSY_THRESHOLD = 4;
 
   /**
    * The number of times that a busy socket is polled without result before control returns to the
    * event loop.
    */
-  private static final int LOOKS = 20;
+  private static final int MAX_EMPTY_POLLS = 20;
 
   private static final int MAX_QUERY_LENGTH = 4096;
 
-  private final Exchange exchange;
+  private final QueryHandler exchange;
   private final ByteBuffer query = ByteBuffer.allocateDirect(MAX_QUERY_LENGTH);
   private final ByteBuffer reply = ByteBuffer.allocateDirect(Responder.LARGEST_MESSAGE);
 
-  private UdpSocket(DatagramChannel channel, Exchange exchange) {
+  private UdpSocket(DatagramChannel channel, QueryHandler exchange) {
     super(channel);
     this.exchange = exchange;
   }
 
-  static UdpSocket open(IoEventLoop loop, InetSocketAddress address, Exchange exchange)
+  static UdpSocket open(IoEventLoop loop, InetSocketAddress address, QueryHandler exchange)
       throws IOException {
     DatagramChannel channel =
         DatagramChannel.open(
@@ -96,7 +96,7 @@ final class UdpSocket extends LoopSocket {
           if (!exchange.postpone(query, asker, late -> serve(late, asker))) {
             serve(query, asker);
           }
-        } else if (served < MANY || looks == LOOKS) {
+        } else if (served < BUSY_THRESHOLD || looks == MAX_EMPTY_POLLS) {
           return;
         } else if (looks++ == 0) {
           Thread.yield();

@@ -156,7 +156,7 @@ final class ServiceFrontends {
     Ip onIngress = ingress == null ? null : address(task, ingress, null);
     return onIngress != null || task.attachments().isEmpty()
         ? onIngress
-        : reached(task, task.attachments().get(0));
+        : backendAddress(task, task.attachments().get(0));
   }
 
   private void addVirtual(VirtualIp vip) {
@@ -221,7 +221,7 @@ final class ServiceFrontends {
     for (Attachment attachment : task.attachments()) {
       if (attachment.network().equals(network)
           && (like == null || like.isV4() == attachment.address().isV4())) {
-        return reached(task, attachment);
+        return backendAddress(task, attachment);
       }
     }
     return null;
@@ -233,7 +233,7 @@ final class ServiceFrontends {
    * every network. All addresses of a task are equivalent there, and the task's own server listens
    * on the first one.
    */
-  private static Ip reached(Task task, Attachment attachment) {
+  private static Ip backendAddress(Task task, Attachment attachment) {
     Attachment first = task.attachments().get(0);
     boolean userSpace =
         first.address().toInetAddress().isLoopbackAddress()

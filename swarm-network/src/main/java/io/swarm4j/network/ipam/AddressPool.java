@@ -47,14 +47,14 @@ public final class AddressPool {
   private final Ip base;
   private final int window;
   private final long total;
-  private final Set<Ip> never = new HashSet<>();
+  private final Set<Ip> unusable = new HashSet<>();
 
   /**
    * The holders of the addresses that the array {@code holders} does not cover. That array covers
    * only the offsets below {@link #fresh}, but an address at a higher offset can be in use too, for
    * example because it was reserved.
    */
-  private final Map<Ip, Id> apart = new HashMap<>();
+  private final Map<Ip, Id> sparseHolders = new HashMap<>();
 
   private final Map<Ip, ServiceId> reservations = new HashMap<>();
 
@@ -100,13 +100,13 @@ public final class AddressPool {
     Subnet range = pool.range() == null ? subnet : pool.range();
     base = range.first();
     window = (int) Math.min(range.size(), WINDOW);
-    never.add(subnet.first());
+    unusable.add(subnet.first());
     if (Ranges.isV4(subnet)) {
-      never.add(Ranges.last(subnet)); // Exclude the broadcast address.
+      unusable.add(Ranges.last(subnet)); // Exclude the broadcast address.
     }
-    never.add(gateway(pool));
-    never.addAll(pool.reserved().values());
-    total = window - never.stream().filter(ip -> isInWindow(Ranges.offset(base, ip))).count();
+    unusable.add(gateway(pool));
+    unusable.addAll(pool.reserved().values());
+    total = window - unusable.stream().filter(ip -> isInWindow(Ranges.offset(base, ip))).count();
   }
 
   /**
@@ -141,18 +141,18 @@ public final class AddressPool {
    * network, broadcast or gateway address, or an address that the pool's configuration excludes.
    */
   public boolean isUsable(Ip ip) {
-    return subnet.contains(ip) && !never.contains(ip);
+    return subnet.contains(ip) && !unusable.contains(ip);
   }
 
   /** Returns the holder of {@code ip}, or null if the address is free or not usable. */
   public @Nullable Id holder(Ip ip) {
     long offset = Ranges.offset(base, ip);
-    return isOpened(offset) ? holders[(int) offset] : apart.get(ip);
+    return isOpened(offset) ? holders[(int) offset] : sparseHolders.get(ip);
   }
 
   /** Returns all allocated addresses with their holders, in ascending order. */
   public SortedMap<Ip, Id> holders() {
-    SortedMap<Ip, Id> all = new TreeMap<>(apart);
+    SortedMap<Ip, Id> all = new TreeMap<>(sparseHolders);
     for (int offset = 0; offset < fresh; offset++) {
       Id holder = holders[offset];
       if (holder != null) {
@@ -226,7 +226,7 @@ public final class AddressPool {
       unlink((int) offset);
       hold((int) offset, holder);
     } else {
-      apart.put(ip, holder);
+      sparseHolders.put(ip, holder);
       held += isInWindow(offset) ? 1 : 0;
     }
     return true;
@@ -322,7 +322,7 @@ public final class AddressPool {
     if (isOpened(offset)) {
       holders[(int) offset] = holder;
     } else {
-      apart.put(ip, holder);
+      sparseHolders.put(ip, holder);
     }
   }
 
@@ -336,7 +336,7 @@ public final class AddressPool {
       enqueue((int) offset);
       held--;
     } else {
-      apart.remove(ip);
+      sparseHolders.remove(ip);
       held -= isInWindow(offset) ? 1 : 0;
     }
   }
@@ -354,10 +354,10 @@ public final class AddressPool {
       links = Arrays.copyOf(links, 2 * length);
     }
     Ip ip = base.plus(offset);
-    if (never.contains(ip)) {
+    if (unusable.contains(ip)) {
       return false;
     }
-    Id owner = apart.isEmpty() ? null : apart.remove(ip);
+    Id owner = sparseHolders.isEmpty() ? null : sparseHolders.remove(ip);
     holders[offset] = owner;
     return owner == null;
   }

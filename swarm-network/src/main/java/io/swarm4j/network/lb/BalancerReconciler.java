@@ -39,7 +39,8 @@ final class BalancerReconciler {
   private final ProxyLoop control;
   private final Map<String, FrontendState> frontends = new ConcurrentHashMap<>();
   private final Map<String, BackendState> backends = new ConcurrentHashMap<>();
-  private final Queue<BackendConnections> ofForgotten = new LinkedBlockingQueue<>(MAX_FORGOTTEN);
+  private final Queue<BackendConnections> countsOfRemovedBackends =
+      new LinkedBlockingQueue<>(MAX_FORGOTTEN);
   private final Map<Bind, BoundSocket> listeners = new LinkedHashMap<>();
   private final Deque<Request> waiting = new ArrayDeque<>();
   private @Nullable Request running;
@@ -238,7 +239,7 @@ final class BalancerReconciler {
             }
             long accepted = state.takeAccepted();
             if (accepted > 0) {
-              ofForgotten.offer(new BackendConnections(id, 0, accepted));
+              countsOfRemovedBackends.offer(new BackendConnections(id, 0, accepted));
             }
           }
         });
@@ -260,7 +261,9 @@ final class BalancerReconciler {
             }
           });
     }
-    for (BackendConnections its = ofForgotten.poll(); its != null; its = ofForgotten.poll()) {
+    for (BackendConnections its = countsOfRemovedBackends.poll();
+        its != null;
+        its = countsOfRemovedBackends.poll()) {
       taken.add(its);
     }
     return taken;

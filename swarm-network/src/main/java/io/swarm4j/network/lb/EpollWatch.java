@@ -65,7 +65,7 @@ final class EpollWatch extends Watch implements EpollIoHandle {
       ready |= told.contains(EpollIoOps.EPOLLOUT) ? interest() & FOR_OUT : 0;
     }
     if (ready != 0) {
-      tell(ready);
+      notifyWatcher(ready);
     }
   }
 }

@@ -60,7 +60,7 @@ final class FrontendState {
    * Returns whether the frontend exceeds its connection limit, counting the connection that has
    * just been accepted.
    */
-  boolean isOverfull() {
+  boolean exceedsConnectionLimit() {
     int most = route.options.maxConnections();
     return most > 0 && active.get() > most;
   }

@@ -36,6 +36,6 @@ final class NioWatch extends Watch implements NioIoHandle {
 
   @Override
   public void handle(IoRegistration registration, IoEvent event) {
-    tell(((NioIoEvent) event).ops().value());
+    notifyWatcher(((NioIoEvent) event).ops().value());
   }
 }

@@ -29,12 +29,12 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
 
   /**
    * The maximum size of one socket read while memory is scarce. This limit applies once the loop
-   * has buffered {@link #A_LOT_KEPT} bytes for slow receivers.
+   * has buffered {@link #BUFFERED_BYTES_THRESHOLD} bytes for slow receivers.
    */
-  private static final int SCARCE_BYTES = 16 * 1024;
+  private static final int REDUCED_READ_BYTES = 16 * 1024;
 
   private static final int LARGEST_DATAGRAM = 65_535;
-  private static final long A_LOT_KEPT = 16L * 1024 * 1024;
+  private static final long BUFFERED_BYTES_THRESHOLD = 16L * 1024 * 1024;
 
   private final Transport transport;
   private final Counters counters;
@@ -157,7 +157,7 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
    * memory use when many receivers are slow.
    */
   int readLimit() {
-    return kept < A_LOT_KEPT ? SCRATCH_BYTES : SCARCE_BYTES;
+    return kept < BUFFERED_BYTES_THRESHOLD ? SCRATCH_BYTES : REDUCED_READ_BYTES;
   }
 
   /**

@@ -47,7 +47,7 @@ final class ProxySession {
   private @Nullable Future<?> idleTimer;
   private @Nullable Future<?> cutLimit;
   private @Nullable ByteBuf early;
-  private @Nullable ProxiedAddresses claimed;
+  private @Nullable ProxiedAddresses proxiedAddresses;
   private boolean awaitsHeader;
   private long idleNanos;
   private long lastActive;
@@ -79,7 +79,7 @@ final class ProxySession {
   private void begin() {
     FrontendOptions options = frontend.options();
     idleNanos = options.idleTimeout().toNanos();
-    if (frontend.isOverfull()) {
+    if (frontend.exceedsConnectionLimit()) {
       refuse();
     } else if (options.proxyProtocolIn()) {
       awaitHeader();
@@ -122,7 +122,7 @@ final class ProxySession {
       return;
     }
     try {
-      claimed = ProxiedAddresses.read(scratch);
+      proxiedAddresses = ProxiedAddresses.read(scratch);
     } catch (ProxiedAddresses.MalformedException e) {
       log.debug(
           "A client of frontend {} did not send a valid PROXY protocol header: {}",
@@ -134,7 +134,7 @@ final class ProxySession {
     if (scratch.isReadable()) {
       early = Unpooled.buffer(scratch.readableBytes()).writeBytes(scratch);
     }
-    if (claimed != null) {
+    if (proxiedAddresses != null) {
       awaitsHeader = false;
       client.ignore(Watch.READ);
       stopDialling();
@@ -147,12 +147,12 @@ final class ProxySession {
    * the header gave none.
    */
   private InetSocketAddress clientAddress() throws IOException {
-    InetSocketAddress from = claimed == null ? null : claimed.from();
+    InetSocketAddress from = proxiedAddresses == null ? null : proxiedAddresses.from();
     return from != null ? from : client.socket().remoteAddress();
   }
 
   private InetSocketAddress clientTarget() throws IOException {
-    InetSocketAddress at = claimed == null ? null : claimed.at();
+    InetSocketAddress at = proxiedAddresses == null ? null : proxiedAddresses.at();
     return at != null ? at : client.socket().localAddress();
   }
 
@@ -299,7 +299,7 @@ final class ProxySession {
         first.release();
       }
       send(header, endpoint);
-      if (claimed == null) {
+      if (proxiedAddresses == null) {
         client.register(loop, endpoint.hasUnsent() ? 0 : Watch.READ);
       } else if (!endpoint.hasUnsent()) {
         client.want(Watch.READ);
@@ -347,7 +347,7 @@ final class ProxySession {
       } else if (cutLimit == null) {
         cutLimit =
             loop.schedule(this::abort, loop.connectTimeout().toMillis(), TimeUnit.MILLISECONDS);
-        passOnRest();
+        forwardRemainingData();
       }
     }
   }
@@ -357,7 +357,7 @@ final class ProxySession {
    * does not accept all data at once, this method is called again later. The timer {@code cutLimit}
    * aborts the session if that takes too long.
    */
-  private void passOnRest() {
+  private void forwardRemainingData() {
     ProxySocket from = backend;
     if (from == null) {
       abort();
@@ -414,7 +414,7 @@ final class ProxySession {
       relay(endpoint, other);
     }
     if (cutLimit != null && !closed) {
-      passOnRest();
+      forwardRemainingData();
     }
   }
 

@@ -83,7 +83,7 @@ abstract class Watch implements IoHandle {
     }
   }
 
-  final void tell(int ops) {
+  final void notifyWatcher(int ops) {
     watcher.ready(ops);
   }
 

@@ -72,7 +72,7 @@ public final class BenchCommand implements Callable<Integer> {
       }
     }
     List<Benchmark> chosen = choose(names, smallest);
-    List<String> obstacles = obstacles(chosen, Benchmark::missing);
+    List<String> obstacles = missingPrerequisites(chosen, Benchmark::missing);
     if (!obstacles.isEmpty()) {
       obstacles.forEach(System.err::println);
       return 2;
@@ -140,7 +140,8 @@ public final class BenchCommand implements Callable<Integer> {
    * list if all can run. This is checked before any benchmark starts, because a missing result
    * might otherwise be noticed only an hour later.
    */
-  static List<String> obstacles(List<Benchmark> chosen, Function<Benchmark, List<String>> missing) {
+  static List<String> missingPrerequisites(
+      List<Benchmark> chosen, Function<Benchmark, List<String>> missing) {
     List<String> lines = new ArrayList<>();
     List<String> fit = new ArrayList<>();
     for (Benchmark each : chosen) {

@@ -39,7 +39,7 @@ public final class BenchNode {
   /** Starts the node. The arguments are the data directory and the host name. */
   public static void main(String[] args) throws IOException {
     SwarmNode node = builder(args).start();
-    serve(node, new BenchNode(node)::obey);
+    serve(node, new BenchNode(node)::execute);
   }
 
   static SwarmNodeBuilder builder(String[] args) {
@@ -69,7 +69,7 @@ public final class BenchNode {
     }
   }
 
-  String obey(String[] words) {
+  String execute(String[] words) {
     return switch (words[1]) {
       case "init" -> node.init().node().toString();
       case "join" -> node.join(words[2], words[3]).node().toString();

@@ -195,7 +195,7 @@ final class DnsBench {
         new ArrayList<>(List.of(contenders.get(0).rate(rate), contenders.get(0).cpu(cpu)));
     for (Contender peer : peers) {
       if (peer.rate(none).median() == rate) {
-        all.set(0, all.get(0).beside(peer.name, peer.rate(none)));
+        all.set(0, all.get(0).comparedWith(peer.name, peer.rate(none)));
       }
       all.add(peer.rate(none));
       all.add(peer.cpu(none));

@@ -68,7 +68,7 @@ final class DockerBench {
         times.forEach((step, pairs) -> all.add(ratio(step, size, pairs)));
       }
       for (int size : sizes) {
-        all.add(besideTheEngineAlone(size, alone, ours, size == 1 ? samples : (samples + 1) / 2));
+        all.add(measureOverhead(size, alone, ours, size == 1 ? samples : (samples + 1) / 2));
       }
       bed.docker(0, "swarm", "leave", "--force");
       all.addAll(idle(ours, extent));
@@ -138,7 +138,7 @@ final class DockerBench {
    * Measures the overhead of orchestration, by comparing the creation of a service with starting
    * the same number of containers directly on the engine.
    */
-  private static Measurement besideTheEngineAlone(
+  private static Measurement measureOverhead(
       int size, EngineAlone alone, DockerSide ours, int samples) {
     double[] ratios = new double[samples];
     for (int i = 0; i < samples; i++) {

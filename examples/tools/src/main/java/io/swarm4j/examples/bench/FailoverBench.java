@@ -68,7 +68,7 @@ final class FailoverBench {
     if (Program.ETCD.isInstalled()) {
       Measurement etcd =
           seconds(etcdSeconds(Math.max(1, kills / KILLS_PER_ETCD_KILL)), Measurement.NO_TARGET);
-      ours = seconds(seconds, etcd.median() / 2).beside("etcd", etcd);
+      ours = seconds(seconds, etcd.median() / 2).comparedWith("etcd", etcd);
     }
     return List.of(
         ours,

@@ -59,12 +59,12 @@ final class Fleet implements AutoCloseable {
   private final Loop loop = time.newLoop("fleet-agents");
   private final List<Agent> agents = new ArrayList<>();
   private final Set<NodeId> registered = ConcurrentHashMap.newKeySet();
-  private final Set<NodeId> told = new HashSet<>();
+  private final Set<NodeId> recipients = new HashSet<>();
   private final Queue<ManagerClient> clients = new ConcurrentLinkedQueue<>();
   private final AtomicInteger backlog = new AtomicInteger();
   private final AtomicInteger repeated = new AtomicInteger();
   private long bytes;
-  private volatile long lastTold = System.nanoTime();
+  private volatile long lastMessageNanos = System.nanoTime();
 
   /**
    * The messages that the workers have received, excluding heartbeat responses.
@@ -161,23 +161,23 @@ final class Fleet implements AutoCloseable {
 
   private void count(NodeId worker, FromManager message) {
     int size = WIRE.encode(message).length;
-    lastTold = System.nanoTime();
+    lastMessageNanos = System.nanoTime();
     synchronized (this) {
-      told.add(worker);
+      recipients.add(worker);
       bytes += size;
     }
   }
 
   /** Returns the traffic since the previous call, and resets the counters. */
   synchronized Traffic takeTraffic() {
-    Traffic traffic = new Traffic(told.size(), bytes);
-    told.clear();
+    Traffic traffic = new Traffic(recipients.size(), bytes);
+    recipients.clear();
     bytes = 0;
     return traffic;
   }
 
   boolean isQuietFor(Duration span) {
-    return System.nanoTime() - lastTold > span.toNanos();
+    return System.nanoTime() - lastMessageNanos > span.toNanos();
   }
 
   /**

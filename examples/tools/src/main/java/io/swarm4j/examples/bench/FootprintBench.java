@@ -121,7 +121,8 @@ final class FootprintBench {
 
   private static Measurement beside(String name, String unit, double[] ours, double[] docker) {
     return new Measurement(name, unit, ours, false, Measurement.NO_TARGET, "")
-        .beside("Docker", new Measurement(name, unit, docker, false, Measurement.NO_TARGET, ""));
+        .comparedWith(
+            "Docker", new Measurement(name, unit, docker, false, Measurement.NO_TARGET, ""));
   }
 
   /**

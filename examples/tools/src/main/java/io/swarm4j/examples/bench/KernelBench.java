@@ -359,7 +359,7 @@ final class KernelBench implements AutoCloseable {
   // The following methods measure the throughput between two hosts.
 
   private void throughput(int samples) {
-    manual();
+    createPlainVxlan();
     start("far", "iperf3", "-s");
     start("mfar", "iperf3", "-s");
     double[] ratio = new double[samples];
@@ -380,7 +380,7 @@ final class KernelBench implements AutoCloseable {
   /**
    * Sets up a plain flood-and-learn VXLAN between the two hosts, as the baseline for the overlay.
    */
-  private void manual() {
+  private void createPlainVxlan() {
     for (int i = 1; i <= 2; i++) {
       String host = "h" + i;
       String task = i == 1 ? "mnear" : "mfar";

@@ -127,7 +127,7 @@ final class LbBench {
      * if there is none. Only the Swarm4J load balancer is expected to reach {@code target}, and
      * only if {@code target} is positive.
      */
-    double aim(double target) {
+    double targetFor(double target) {
       return isOurs() && target > 0 ? target : Measurement.NO_TARGET;
     }
 
@@ -275,7 +275,12 @@ final class LbBench {
     try {
       double each = (double) (contender.peer.residentKib() - before) / idle;
       return new Measurement(
-          idleName(contender), "KiB each", new double[] {each}, false, contender.aim(MAX_KIB), "");
+          idleName(contender),
+          "KiB each",
+          new double[] {each},
+          false,
+          contender.targetFor(MAX_KIB),
+          "");
     } finally {
       crowd.close();
     }
@@ -293,7 +298,7 @@ final class LbBench {
       }
       double usual = median(contender.name, Load.KEPT, Sample::p99Millis);
       return new Measurement(
-          idleName(contender), "ms p99", p99, false, contender.aim(usual * IDLE_COST), "");
+          idleName(contender), "ms p99", p99, false, contender.targetFor(usual * IDLE_COST), "");
     } finally {
       crowd.close();
     }
@@ -417,14 +422,14 @@ final class LbBench {
             unit,
             contender.of(load, figure),
             higherIsBetter,
-            contender.aim(target),
+            contender.targetFor(target),
             "");
     double haproxy = median("haproxy", load, figure);
     double nginx = median("nginx", load, figure);
     boolean nginxLeads = higherIsBetter ? nginx > haproxy : nginx < haproxy;
     double[] best = {nginxLeads ? nginx : haproxy};
     return contender.isOurs()
-        ? own.beside(
+        ? own.comparedWith(
             nginxLeads ? "nginx" : "HAProxy",
             new Measurement("", unit, best, higherIsBetter, Measurement.NO_TARGET, ""))
         : own;

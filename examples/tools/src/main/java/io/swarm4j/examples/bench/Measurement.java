@@ -34,7 +34,7 @@ record Measurement(
    * Returns a copy of this measurement that is compared with another program. The copy's {@code
    * peer} text shows the other program's median and the ratio of this median to it.
    */
-  Measurement beside(String program, Measurement theirs) {
+  Measurement comparedWith(String program, Measurement theirs) {
     String text = program + " " + rounded(theirs.median()) + " " + theirs.unit;
     if (theirs.median() != 0) {
       text += ", ratio " + rounded(median() / theirs.median());

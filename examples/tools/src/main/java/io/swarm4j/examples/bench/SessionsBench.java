@@ -111,7 +111,7 @@ final class SessionsBench implements AutoCloseable {
     long begun = System.nanoTime();
     fleet.start();
     await(first, "ready", workers, "workers have a session");
-    aim("all connect at once", "s", 60, secondsSince(begun));
+    recordWithTarget("all connect at once", "s", 60, secondsSince(begun));
     note("all connect, leader's CPU", "s", first.processorTime().minus(used).toMillis() / 1e3);
     await(worker, "known", workers + MANAGERS, "nodes are known to a worker");
     note("sent to a worker to begin", "kB", traffic().bytes() / 1e3 / workers);
@@ -143,7 +143,7 @@ final class SessionsBench implements AutoCloseable {
       TimeUnit.MILLISECONDS.sleep(extent.of(SAMPLE_MILLIS, 100));
       percent[i] = leader.processorTime().minus(before).toMillis() / 10.0 / secondsSince(from);
     }
-    aim("idle leader", "% of a core", 10, percent);
+    recordWithTarget("idle leader", "% of a core", 10, percent);
     return (number(leader, "work") - work) / 1e9 / secondsSince(begun);
   }
 
@@ -187,9 +187,9 @@ final class SessionsBench implements AutoCloseable {
     note("leader killed to all connected", "s", secondsSince(killed));
     note("sent to a worker to resume", "kB", traffic().bytes() / 1e3 / workers);
     String[] losses = witness.get("losses").split(" ", -1);
-    aim("workers taken for down", "nodes", 0, Integer.parseInt(losses[0]));
-    aim("sessions lost under a living leader", "sessions", 0, fleet.lostSessions());
-    aim("tasks moved", "tasks", 0, Integer.parseInt(losses[1]));
+    recordWithTarget("workers taken for down", "nodes", 0, Integer.parseInt(losses[0]));
+    recordWithTarget("sessions lost under a living leader", "sessions", 0, fleet.lostSessions());
+    recordWithTarget("tasks moved", "tasks", 0, Integer.parseInt(losses[1]));
     // The smallest benchmark run skips this measurement, because it takes six heartbeat periods.
     if (!extent.smallest()) {
       await(() -> number(witness, "managerDown") > 0 ? 1 : 0, 1, "dead leaders are down");
@@ -203,16 +203,16 @@ final class SessionsBench implements AutoCloseable {
    */
   private Fleet.Traffic traffic() throws InterruptedException {
     Duration quiet =
-        ManagerNetwork.FOLLOWED_AFTER.plus(ManagerNetwork.PAUSE_PER_NODE.multipliedBy(workers));
+        ManagerNetwork.PROPAGATION_DELAY.plus(ManagerNetwork.PAUSE_PER_NODE.multipliedBy(workers));
     await(() -> fleet.isQuietFor(quiet) ? 1 : 0, 1, "leaders have stopped sending");
     return fleet.takeTraffic();
   }
 
   private void note(String name, String unit, double... samples) {
-    aim(name, unit, Measurement.NO_TARGET, samples);
+    recordWithTarget(name, unit, Measurement.NO_TARGET, samples);
   }
 
-  private void aim(String name, String unit, double target, double... samples) {
+  private void recordWithTarget(String name, String unit, double target, double... samples) {
     String title = String.format(Locale.ROOT, "sessions: %,d workers, %s", workers, name);
     Measurement figure = new Measurement(title, unit, samples, false, target, "");
     LOG.info("{}", figure.line());

@@ -45,10 +45,10 @@ final class SessionsNode {
   public static void main(String[] args) throws IOException {
     SimulatedHost host = new SimulatedHost();
     SwarmNode node = BenchNode.builder(args).runtime(host).start();
-    BenchNode.serve(node, new SessionsNode(node, host)::obey);
+    BenchNode.serve(node, new SessionsNode(node, host)::execute);
   }
 
-  private String obey(String[] words) {
+  private String execute(String[] words) {
     return switch (words[1]) {
       case "ready" -> count(view().nodes(), each -> isWorker(each, NodeState.READY));
       case "running" -> count(view().tasks(), task -> task.state() == TaskState.RUNNING);
@@ -62,7 +62,7 @@ final class SessionsNode {
       case "watch" -> watch();
       case "losses" -> losses.counts();
       case "managerDown" -> String.valueOf(losses.managerDownMillis());
-      default -> new BenchNode(node).obey(words);
+      default -> new BenchNode(node).execute(words);
     };
   }
 

@@ -82,7 +82,7 @@ final class Clients {
       if (manager.ask("write " + write).startsWith("OK")) {
         ledger.confirm(write);
       } else {
-        ledger.doubt();
+        ledger.countUnknown();
       }
     } finally {
       choice.readLock().unlock();

@@ -178,7 +178,7 @@ final class ClusterRun implements AutoCloseable {
    * Erases the disks of the two members other than {@code member}, and restarts them. The first of
    * the two starts from the backup, and the second with an empty disk.
    */
-  private void restoreBeside(int member) throws IOException, InterruptedException {
+  private void restoreOthers(int member) throws IOException, InterruptedException {
     int first = member % MemberCluster.MEMBERS + 1;
     int second = first % MemberCluster.MEMBERS + 1;
     discard(first);
@@ -205,7 +205,7 @@ final class ClusterRun implements AutoCloseable {
     if (losesDisk) {
       loseDisk(member);
     }
-    String outcome = last(member, killed, action, false);
+    String outcome = waitOutFault(member, killed, action, false);
     cluster.restart(member);
     return outcome;
   }
@@ -219,7 +219,7 @@ final class ClusterRun implements AutoCloseable {
     Instant from = Instant.now();
     cluster.process(member).signal("STOP");
     try {
-      return last(member, from, action, false);
+      return waitOutFault(member, from, action, false);
     } finally {
       cluster.process(member).signal("CONT");
       cluster.resource().paused(MemberCluster.name(member), from, Instant.now());
@@ -229,7 +229,7 @@ final class ClusterRun implements AutoCloseable {
   private String partition(int member, Action action) throws IOException, InterruptedException {
     Switchboard cables = Objects.requireNonNull(network);
     cables.pull(member);
-    String outcome = last(member, Instant.now(), action, true);
+    String outcome = waitOutFault(member, Instant.now(), action, true);
     cables.plugIn(member);
     return outcome;
   }
@@ -267,7 +267,7 @@ final class ClusterRun implements AutoCloseable {
    * @param listens whether the faulty member still accepts commands on its standard input
    * @return a description of the outcome
    */
-  private String last(int member, Instant since, Action action, boolean listens)
+  private String waitOutFault(int member, Instant since, Action action, boolean listens)
       throws IOException, InterruptedException {
     Map<String, Holder> held = cluster.heldBy(member);
     Duration promised = cluster.longestFailover();
@@ -297,7 +297,7 @@ final class ClusterRun implements AutoCloseable {
   private void act(Action action, int member, @Nullable ManagerProcess struck)
       throws IOException, InterruptedException {
     String name = MemberCluster.name(member);
-    ManagerProcess other = beside(member);
+    ManagerProcess other = nextMember(member);
     ManagerProcess clock = struck == null ? other : struck;
     switch (action) {
       case NOTHING -> {}
@@ -316,7 +316,7 @@ final class ClusterRun implements AutoCloseable {
       case OTHER_FAILOVER -> cluster.changeFailover(member);
       case OTHER_SECRET -> cluster.changeSecret(member);
       case OTHER_LIST -> cluster.changeList(member);
-      case RESTORE -> restoreBeside(member);
+      case RESTORE -> restoreOthers(member);
     }
   }
 
@@ -324,14 +324,15 @@ final class ClusterRun implements AutoCloseable {
   private void undo(Action action, int member) throws IOException, InterruptedException {
     switch (action) {
       case NOTHING -> {}
-      case DRAIN -> order(beside(member), "availability " + MemberCluster.name(member) + " ACTIVE");
+      case DRAIN ->
+          order(nextMember(member), "availability " + MemberCluster.name(member) + " ACTIVE");
       case REMOVAL, RESTORE -> {
         discard(member);
         cluster.restart(member);
       }
       case CLOCK_BACK, CLOCK_AHEAD -> {
         cluster.process(member).require("clock " + Duration.ZERO);
-        beside(member).require("clock " + Duration.ZERO);
+        nextMember(member).require("clock " + Duration.ZERO);
       }
       case OTHER_FAILOVER, OTHER_SECRET -> cluster.restart(member);
       case OTHER_LIST -> {
@@ -345,7 +346,7 @@ final class ClusterRun implements AutoCloseable {
     }
   }
 
-  private ManagerProcess beside(int member) {
+  private ManagerProcess nextMember(int member) {
     return cluster.process(member % MemberCluster.MEMBERS + 1);
   }
 

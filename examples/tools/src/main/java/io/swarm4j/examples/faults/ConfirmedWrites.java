@@ -25,7 +25,7 @@ final class ConfirmedWrites {
   }
 
   /** Counts a failed write, which may or may not have been committed. */
-  synchronized void doubt() {
+  synchronized void countUnknown() {
     unknown++;
   }
 

@@ -49,7 +49,7 @@ final class ManagerProgram {
 
   private String answer(String line) {
     try {
-      return "OK " + obey(List.of(line.split(" ")));
+      return "OK " + execute(List.of(line.split(" ")));
     } catch (RuntimeException refused) {
       return "ERR " + String.valueOf(refused.getMessage()).replace('\n', ' ');
     }
@@ -63,7 +63,7 @@ final class ManagerProgram {
     }
   }
 
-  private String obey(List<String> words) {
+  private String execute(List<String> words) {
     return switch (words.get(0)) {
       case "ping" -> "";
       case "init" -> node.init().toString();

@@ -29,7 +29,7 @@ record Footprint(long heap, int threads, long descriptors, long disk) {
    * in a new swarm. It retains up to 64 MB of recent changes for watchers, and its log grows until
    * the next snapshot.
    */
-  private static final Footprint PLAY = new Footprint(80 * MEGABYTE, 12, 24, 48 * MEGABYTE);
+  private static final Footprint TOLERANCE = new Footprint(80 * MEGABYTE, 12, 24, 48 * MEGABYTE);
 
   static Footprint of(Path directory) {
     for (int i = 0; i < COLLECTIONS; i++) {
@@ -68,16 +68,16 @@ record Footprint(long heap, int threads, long descriptors, long disk) {
    */
   List<String> grownSince(Footprint before) {
     List<String> grown = new ArrayList<>();
-    if (heap > before.heap + PLAY.heap) {
+    if (heap > before.heap + TOLERANCE.heap) {
       grown.add("heap");
     }
-    if (threads > before.threads + PLAY.threads) {
+    if (threads > before.threads + TOLERANCE.threads) {
       grown.add("threads");
     }
-    if (descriptors > before.descriptors + PLAY.descriptors) {
+    if (descriptors > before.descriptors + TOLERANCE.descriptors) {
       grown.add("descriptors");
     }
-    if (disk > before.disk + PLAY.disk) {
+    if (disk > before.disk + TOLERANCE.disk) {
       grown.add("disk");
     }
     return grown;

@@ -191,7 +191,7 @@ final class SoakRun implements AutoCloseable {
    * Performs a request, and retries it while the swarm is unavailable, as an operator would during
    * a leader change. All requests in this class are safe to repeat.
    */
-  private <T> T insist(Supplier<T> request) throws InterruptedException {
+  private <T> T retryWhileUnavailable(Supplier<T> request) throws InterruptedException {
     long begin = System.nanoTime();
     while (true) {
       try {
@@ -207,7 +207,7 @@ final class SoakRun implements AutoCloseable {
   }
 
   private void set(String node, Availability availability) throws InterruptedException {
-    insist(() -> swarm.nodes().availability(node, availability));
+    retryWhileUnavailable(() -> swarm.nodes().availability(node, availability));
   }
 
   private Node anyNode() {
@@ -216,7 +216,7 @@ final class SoakRun implements AutoCloseable {
   }
 
   private String update() throws InterruptedException {
-    insist(
+    retryWhileUnavailable(
         () ->
             swarm
                 .services()
@@ -238,16 +238,16 @@ final class SoakRun implements AutoCloseable {
   private String pause() throws InterruptedException {
     String node = anyNode().hostname();
     set(node, Availability.PAUSE);
-    insist(() -> swarm.services().scale(WEB, 2 * REPLICAS));
+    retryWhileUnavailable(() -> swarm.services().scale(WEB, 2 * REPLICAS));
     awaitWeb();
-    insist(() -> swarm.services().scale(WEB, REPLICAS));
+    retryWhileUnavailable(() -> swarm.services().scale(WEB, REPLICAS));
     set(node, Availability.ACTIVE);
     return "paused " + node + " and scaled " + WEB;
   }
 
   private String rotate() throws InterruptedException {
     SecretSpec next = SecretSpec.of(SECRET, Long.toString(random.nextLong()));
-    Rotation rotation = insist(() -> swarm.secrets().rotate(next, TIMEOUT));
+    Rotation rotation = retryWhileUnavailable(() -> swarm.secrets().rotate(next, TIMEOUT));
     if (!rotation.isComplete()) {
       throw new IllegalStateException(
           "the rotation of the secret did not complete; unconfirmed: " + rotation.unconfirmed());
@@ -268,7 +268,7 @@ final class SoakRun implements AutoCloseable {
     requests.losesNode();
     await("down", each -> each.status().state() == NodeState.DOWN, name);
     awaitWeb();
-    insist(() -> swarm.nodes().join(again));
+    retryWhileUnavailable(() -> swarm.nodes().join(again));
     await("ready", each -> each.status().state() == NodeState.READY, name);
     return "lost " + name;
   }
@@ -277,11 +277,11 @@ final class SoakRun implements AutoCloseable {
     Path file = Files.createTempFile("soak", ".yml");
     try {
       Files.writeString(file, COMPOSE);
-      insist(() -> swarm.stacks().deploy(STACK, file));
+      retryWhileUnavailable(() -> swarm.stacks().deploy(STACK, file));
       if (!swarm.stacks().await(STACK, TIMEOUT).isConverged()) {
         throw new IllegalStateException("the stack does not run: " + swarm.stacks().tasks(STACK));
       }
-      insist(
+      retryWhileUnavailable(
           () -> {
             if (swarm.stacks().list().containsKey(STACK)) {
               swarm.stacks().remove(STACK);

@@ -48,7 +48,7 @@ final class Writes implements AutoCloseable {
         check();
         Thread.sleep(PAUSE_MILLIS);
       } catch (SwarmException unheard) {
-        doubt();
+        countUnknown();
       } catch (InterruptedException stop) {
         return;
       }
@@ -61,7 +61,7 @@ final class Writes implements AutoCloseable {
   }
 
   /** Counts a failed write, which may or may not have been committed. */
-  private synchronized void doubt() {
+  private synchronized void countUnknown() {
     unknown++;
   }
 

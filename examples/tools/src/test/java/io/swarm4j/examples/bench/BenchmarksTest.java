@@ -35,12 +35,12 @@ class BenchmarksTest {
     List<Benchmark> chosen = List.of(Benchmark.START, Benchmark.LB, Benchmark.HEAP);
 
     assertThat(
-            BenchCommand.obstacles(
+            BenchCommand.missingPrerequisites(
                 chosen, each -> each == Benchmark.LB ? List.of(Program.WRK.toString()) : List.of()))
         .containsExactly(
             "bench lb: needs /usr/bin/wrk (Debian package wrk)",
             "bench: no benchmark was started; install what is missing, or run only these benchmarks: start heap");
-    assertThat(BenchCommand.obstacles(chosen, each -> List.of())).isEmpty();
+    assertThat(BenchCommand.missingPrerequisites(chosen, each -> List.of())).isEmpty();
   }
 
   @Test

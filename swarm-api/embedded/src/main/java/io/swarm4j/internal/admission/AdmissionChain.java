@@ -73,7 +73,7 @@ public final class AdmissionChain implements AutoCloseable {
    */
   private static final int STRICT_REVIEWS = 2;
 
-  private final AdmissionHooks links;
+  private final AdmissionHooks hooks;
   private final ReviewTurns turns;
   private final NetworkAccess planes;
   private final Loop timers;
@@ -92,14 +92,14 @@ public final class AdmissionChain implements AutoCloseable {
    * the write. If a follower resends a write, it gets the same result, and the write is not
    * processed twice.
    */
-  private final Map<Long, CompletableFuture<Outcome>> answers = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<Outcome>> forwardedResults = new ConcurrentHashMap<>();
 
   /**
    * Caches the admission hooks' decisions on writes that followers have forwarded to the leader.
    * The state can change while the hooks review a write, which forces the follower to retry it. The
    * retry reuses the cached decision.
    */
-  private final Map<Proposal, Verdict> ofFollowers = new ConcurrentHashMap<>();
+  private final Map<Proposal, Verdict> forwardedVerdicts = new ConcurrentHashMap<>();
 
   /**
    * The outcome of a review by the admission hooks: the proposed change after the hooks have
@@ -115,7 +115,7 @@ public final class AdmissionChain implements AutoCloseable {
 
   public AdmissionChain(SwarmOptions options, NetworkAccess planes, Loop timers) {
     String thread = "swarm-" + options.name() + "-admission";
-    this.links = new AdmissionHooks(options.admission(), options.time(), thread, timers);
+    this.hooks = new AdmissionHooks(options.admission(), options.time(), thread, timers);
     this.planes = planes;
     this.timers = timers;
     this.turns = new ReviewTurns(timers);
@@ -135,10 +135,10 @@ public final class AdmissionChain implements AutoCloseable {
    */
   public <T, R> CompletionStage<R> submit(
       RequestContext context, Function<Transaction, T> request, Runner<T, R> runner) {
-    if (links.isEmpty()) {
+    if (hooks.isEmpty()) {
       return runner.apply(tx -> withinQuotas(tx, () -> request.apply(tx)));
     }
-    return new Passage<>(context, request, runner, new ConcurrentHashMap<>()).run(0);
+    return new AdmissionAttempt<>(context, request, runner, new ConcurrentHashMap<>()).run(0);
   }
 
   /**
@@ -160,9 +160,9 @@ public final class AdmissionChain implements AutoCloseable {
       Function<Function<Transaction, T>, P> planner) {
     Runner<T, P> runner =
         each -> CompletableFuture.supplyAsync(() -> planner.apply(each), Runnable::run);
-    return links.isEmpty()
+    return hooks.isEmpty()
         ? submit(context, request, runner)
-        : new Passage<>(context, request, runner, new ConcurrentHashMap<>()).plan();
+        : new AdmissionAttempt<>(context, request, runner, new ConcurrentHashMap<>()).plan();
   }
 
   /**
@@ -172,25 +172,26 @@ public final class AdmissionChain implements AutoCloseable {
    */
   public CompletionStage<Outcome> forwarded(
       Write write, Function<Transaction, Outcome> request, Runner<Outcome, Outcome> runner) {
-    if (links.isEmpty() || write.changes().size() == 0) {
+    if (hooks.isEmpty() || write.changes().size() == 0) {
       return runner.apply(tx -> withinQuotas(tx, () -> request.apply(tx)));
     }
     CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    CompletableFuture<Outcome> earlier = answers.putIfAbsent(write.number(), answer);
+    CompletableFuture<Outcome> earlier = forwardedResults.putIfAbsent(write.number(), answer);
     if (earlier != null) {
       return earlier;
     }
     String caller = write.changes().authors().stream().map(Authored::actor).findFirst().orElse("");
-    Passage<Outcome, Outcome> passage =
-        new Passage<>(RequestContext.capture(time).as(caller), request, runner, ofFollowers);
+    AdmissionAttempt<Outcome, Outcome> passage =
+        new AdmissionAttempt<>(
+            RequestContext.capture(time).as(caller), request, runner, forwardedVerdicts);
     passage
         .run(0)
         .whenComplete(
             (outcome, failure) -> {
               Runnable forget =
                   () -> {
-                    answers.remove(write.number());
-                    passage.reviewed.forEach(ofFollowers::remove);
+                    forwardedResults.remove(write.number());
+                    passage.reviewed.forEach(forwardedVerdicts::remove);
                   };
               boolean again =
                   failure == null
@@ -218,8 +219,8 @@ public final class AdmissionChain implements AutoCloseable {
   }
 
   /** Returns whether any admission hooks are configured. */
-  public boolean hasLinks() {
-    return !links.isEmpty();
+  public boolean hasHooks() {
+    return !hooks.isEmpty();
   }
 
   private <T> T withinQuotas(Transaction tx, Supplier<T> request) {
@@ -247,7 +248,7 @@ public final class AdmissionChain implements AutoCloseable {
     State state = whole.in(change.latest().scope());
     if (change.after() instanceof Service service) {
       new SpecValidator(state, container -> List.of(), List.of())
-          .knowing(volumes)
+          .withClusterVolumes(volumes)
           .storedService((Service) change.before(), service);
     } else if (change.after() instanceof Network network) {
       SpecValidator.storedNetwork(state, network, planes.surroundings(state));
@@ -255,7 +256,7 @@ public final class AdmissionChain implements AutoCloseable {
   }
 
   private CompletableFuture<List<Proposal>> review(List<Proposal> proposals, View state) {
-    CompletableFuture<List<Proposal>> left = links.review(proposals, state);
+    CompletableFuture<List<Proposal>> left = hooks.review(proposals, state);
     Runnable abort = () -> left.completeExceptionally(new UnavailableException(Host.CLOSED));
     waiting.add(abort);
     var unused = left.whenComplete((verdicts, failure) -> waiting.remove(abort));
@@ -267,7 +268,7 @@ public final class AdmissionChain implements AutoCloseable {
    * hooks review those changes, and the request is run again with the hooks' decisions. This
    * repeats until all changes have been reviewed.
    */
-  private final class Passage<T, R> {
+  private final class AdmissionAttempt<T, R> {
     private final RequestContext context;
     private final Function<Transaction, T> request;
     private final Runner<T, R> runner;
@@ -279,7 +280,7 @@ public final class AdmissionChain implements AutoCloseable {
      * ensures that the objects that the hooks read have not changed since. Built-in hooks do not
      * need it, because they run inside the transaction that is committed.
      */
-    private volatile boolean validates = !links.areBuiltIn();
+    private volatile boolean validates = !hooks.areBuiltIn();
 
     private volatile boolean hasTurn;
     private volatile boolean hasRead;
@@ -290,7 +291,7 @@ public final class AdmissionChain implements AutoCloseable {
     private volatile View before = View.EMPTY;
     private volatile boolean outdated;
 
-    Passage(
+    AdmissionAttempt(
         RequestContext context,
         Function<Transaction, T> request,
         Runner<T, R> runner,
@@ -386,10 +387,10 @@ public final class AdmissionChain implements AutoCloseable {
       for (int reviews = 0; ; reviews++) {
         try {
           return new AdmissionRun(
-                  context.actor(), verdictsIn(whole, start.state(), specsOnly), !links.areBuiltIn())
+                  context.actor(), verdictsIn(whole, start.state(), specsOnly), !hooks.areBuiltIn())
               .run(whole, () -> request.apply(tx), AdmissionChain.this::recheck);
         } catch (AdmissionRun.Pending pending) {
-          if (!links.areBuiltIn()) {
+          if (!hooks.areBuiltIn()) {
             throw pending;
           }
           whole.rollback(start);
@@ -445,6 +446,6 @@ public final class AdmissionChain implements AutoCloseable {
   public void close() {
     turns.failAll(new UnavailableException(Host.CLOSED));
     waiting.forEach(Runnable::run);
-    links.close();
+    hooks.close();
   }
 }

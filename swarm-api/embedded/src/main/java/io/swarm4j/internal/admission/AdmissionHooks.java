@@ -46,14 +46,14 @@ final class AdmissionHooks implements AutoCloseable {
 
   private static final Duration MAX_LIMIT = Duration.ofSeconds(20);
 
-  private final List<Admission> links;
+  private final List<Admission> hooks;
   private final List<Duration> limits;
   private final boolean virtual;
   private final BlockingWork work;
 
-  AdmissionHooks(List<Admission> links, Time time, String thread, Loop timers) {
-    this.links = List.copyOf(links);
-    this.limits = links.stream().map(Admission::timeLimit).toList();
+  AdmissionHooks(List<Admission> hooks, Time time, String thread, Loop timers) {
+    this.hooks = List.copyOf(hooks);
+    this.limits = hooks.stream().map(Admission::timeLimit).toList();
     Check check = Check.of("Admission");
     limits.forEach(
         limit ->
@@ -68,7 +68,7 @@ final class AdmissionHooks implements AutoCloseable {
   }
 
   boolean isEmpty() {
-    return links.isEmpty();
+    return hooks.isEmpty();
   }
 
   /**
@@ -76,7 +76,7 @@ final class AdmissionHooks implements AutoCloseable {
    * #review} completes synchronously and may be called on any thread.
    */
   boolean areBuiltIn() {
-    return links.stream().allMatch(RestrictedProfile.class::isInstance);
+    return hooks.stream().allMatch(RestrictedProfile.class::isInstance);
   }
 
   /**
@@ -84,7 +84,7 @@ final class AdmissionHooks implements AutoCloseable {
    * changes that the hooks made. The future fails if a hook rejects a proposal.
    */
   CompletableFuture<List<Proposal>> review(List<Proposal> proposals, View state) {
-    return from(0, 0, proposals, state);
+    return reviewFrom(0, 0, proposals, state);
   }
 
   /**
@@ -95,12 +95,12 @@ final class AdmissionHooks implements AutoCloseable {
    * @param agreed the number of consecutive hooks that have accepted the proposed specs in their
    *     current form
    */
-  private CompletableFuture<List<Proposal>> from(
+  private CompletableFuture<List<Proposal>> reviewFrom(
       int step, int agreed, List<Proposal> proposals, View state) {
-    if (agreed == links.size()) {
+    if (agreed == hooks.size()) {
       return CompletableFuture.completedFuture(proposals);
     }
-    if (step == MAX_PASSES * links.size()) {
+    if (step == MAX_PASSES * hooks.size()) {
       return CompletableFuture.failedFuture(
           new PermissionDeniedException(
               "the admission hooks keep changing "
@@ -108,18 +108,20 @@ final class AdmissionHooks implements AutoCloseable {
                   + "; a hook must not change its own result again or undo the change of another"
                   + " hook"));
     }
-    return ask(step % links.size(), proposals, state)
-        .thenCompose(left -> from(step + 1, left.equals(proposals) ? agreed + 1 : 1, left, state));
+    return callWithTimeout(step % hooks.size(), proposals, state)
+        .thenCompose(
+            left -> reviewFrom(step + 1, left.equals(proposals) ? agreed + 1 : 1, left, state));
   }
 
-  private CompletableFuture<List<Proposal>> ask(int index, List<Proposal> proposals, View state) {
-    if (links.get(index) instanceof RestrictedProfile) {
+  private CompletableFuture<List<Proposal>> callWithTimeout(
+      int index, List<Proposal> proposals, View state) {
+    if (hooks.get(index) instanceof RestrictedProfile) {
       return CompletableFuture.supplyAsync(() -> call(index, proposals, state), Runnable::run);
     }
     Duration limit = limits.get(index);
     Callable<Optional<List<Proposal>>> call = () -> Optional.of(call(index, proposals, state));
     return (virtual ? awaited(limit, call) : work.callWithin(limit, call, Optional::empty))
-        .thenApply(answer -> answer.orElseThrow(() -> late(index, proposals, limit)));
+        .thenApply(answer -> answer.orElseThrow(() -> timedOut(index, proposals, limit)));
   }
 
   /**
@@ -151,7 +153,7 @@ final class AdmissionHooks implements AutoCloseable {
     for (Proposal proposal : proposals) {
       HookRequest request = new HookRequest(proposal, state);
       try {
-        links.get(index).review(request);
+        hooks.get(index).review(request);
       } catch (InvalidSpecException refused) {
         for (Fault fault : refused.faults()) {
           faults.add(proposals.size() == 1 ? fault : fault.under(proposal.name()));
@@ -181,7 +183,8 @@ final class AdmissionHooks implements AutoCloseable {
         : new PermissionDeniedException(text + "; the manager's log says why");
   }
 
-  private static PermissionDeniedException late(int index, List<Proposal> asked, Duration limit) {
+  private static PermissionDeniedException timedOut(
+      int index, List<Proposal> asked, Duration limit) {
     String text =
         names(asked)
             + " is not admitted: admission hook "

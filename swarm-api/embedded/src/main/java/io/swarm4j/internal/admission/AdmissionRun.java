@@ -44,9 +44,9 @@ public final class AdmissionRun {
   private static final ThreadLocal<AdmissionRun> CURRENT = new ThreadLocal<>();
 
   private final String caller;
-  private final boolean ofRecords;
+  private final boolean reviewsRecords;
   private final Function<Proposal, @Nullable Proposal> verdicts;
-  private final Set<Proposal> open = new LinkedHashSet<>();
+  private final Set<Proposal> unreviewed = new LinkedHashSet<>();
 
   /**
    * The changes that {@link #admitted} has returned to the request, in the form that the admission
@@ -75,11 +75,12 @@ public final class AdmissionRun {
    * Creates the admission state for one attempt to run a request. A request runs again after the
    * admission hooks have reviewed its changes.
    *
-   * @param ofRecords whether the hooks must also review changes to the records that users store in
-   *     the swarm
+   * @param reviewsRecords whether the hooks must also review changes to the records that users
+   *     store in the swarm
    */
-  AdmissionRun(String caller, Function<Proposal, @Nullable Proposal> verdicts, boolean ofRecords) {
-    this.ofRecords = ofRecords;
+  AdmissionRun(
+      String caller, Function<Proposal, @Nullable Proposal> verdicts, boolean reviewsRecords) {
+    this.reviewsRecords = reviewsRecords;
     this.caller = caller;
     this.verdicts = verdicts;
   }
@@ -126,7 +127,7 @@ public final class AdmissionRun {
     }
     Proposal verdict = review.verdicts.apply(asked);
     if (verdict == null) {
-      review.open.add(asked);
+      review.unreviewed.add(asked);
       // The admission hooks have not reviewed this spec yet, so the return value does not matter.
       // This execution of the request is discarded, and the request runs again after the review.
       return true;
@@ -153,22 +154,22 @@ public final class AdmissionRun {
     }
     List<Change> changed = new ArrayList<>();
     for (Change change : changesSince(tx, start)) {
-      if (change.latest() instanceof StoredRecord && !ofRecords) {
+      if (change.latest() instanceof StoredRecord && !reviewsRecords) {
         continue;
       }
       for (Proposal proposal : Proposal.of(caller, change)) {
         Proposal verdict = taken.contains(proposal) ? proposal : verdicts.apply(proposal);
         if (verdict == null) {
-          open.add(proposal);
+          unreviewed.add(proposal);
         } else if (!verdict.equals(proposal)) {
-          changed.add(new Change(change.before(), tx.put(following(verdict, change))));
+          changed.add(new Change(change.before(), tx.put(applyVerdict(verdict, change))));
         } else if (taken.contains(proposal)) {
           changed.add(change);
         }
       }
     }
-    if (!open.isEmpty()) {
-      throw new Pending(List.copyOf(open), tx.result());
+    if (!unreviewed.isEmpty()) {
+      throw new Pending(List.copyOf(unreviewed), tx.result());
     }
     changed.forEach(change -> recheck.accept(tx, change));
     return asStored(result, changed);
@@ -179,7 +180,7 @@ public final class AdmissionRun {
    * If the hooks have changed a service's spec back to its existing spec, the existing service is
    * returned, so that no new spec version is created.
    */
-  private static StoreObject following(Proposal verdict, Change change) {
+  private static StoreObject applyVerdict(Proposal verdict, Change change) {
     return change.before() instanceof Service before
             && change.after() instanceof Service after
             && before.spec().equals(verdict.after())

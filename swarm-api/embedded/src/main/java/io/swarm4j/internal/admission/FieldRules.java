@@ -53,7 +53,7 @@ final class FieldRules<C> {
    * Allows any value for the space-separated {@code components} of a record type. Records nested in
    * these components are still checked against their own rules.
    */
-  FieldRules<C> open(Class<?> type, String components) {
+  FieldRules<C> allow(Class<?> type, String components) {
     return when(type, components, Object.class, value -> true, "");
   }
 
@@ -63,7 +63,7 @@ final class FieldRules<C> {
    * @param components the names of the fields, separated by spaces
    * @param accepted the text with which the error describes what is allowed
    */
-  FieldRules<C> closed(Class<?> type, String components, String accepted) {
+  FieldRules<C> forbid(Class<?> type, String components, String accepted) {
     return when(type, components, Object.class, value -> false, accepted);
   }
 

@@ -43,20 +43,20 @@ public final class ImagePins {
    * Resolves the image tags of the specs and then calls {@code next} with the digests. If no
    * resolver is configured, {@code next} is called immediately.
    */
-  public static <T> CompletionStage<T> ask(
+  public static <T> CompletionStage<T> resolve(
       ImageResolver resolver,
       Collection<ServiceSpec> specs,
       Function<ImagePins, CompletionStage<T>> next) {
     return resolver == ImageResolver.NONE
         ? next.apply(NONE)
-        : ask(resolver, specs).thenCompose(next);
+        : resolve(resolver, specs).thenCompose(next);
   }
 
   /**
    * Resolves the image tags of all specs whose image has no digest yet. The stage never fails,
    * because a tag that cannot be resolved is logged and skipped.
    */
-  public static CompletionStage<ImagePins> ask(
+  public static CompletionStage<ImagePins> resolve(
       ImageResolver resolver, Collection<ServiceSpec> specs) {
     TreeSet<String> tags = new TreeSet<>();
     specs.stream().map(ImagePins::image).filter(image -> !isPinned(image)).forEach(tags::add);

@@ -86,7 +86,7 @@ public record NetworkSurroundings(
    * Returns the warning that a network cannot have the subnet in its spec, and gets the next free
    * subnet instead.
    */
-  public static String otherSubnet(State state, NetworkSpec wanted) {
+  public static String subnetChangedWarning(State state, NetworkSpec wanted) {
     return "network "
         + wanted.name()
         + (state.confinedTo().isEmpty()
@@ -100,7 +100,7 @@ public record NetworkSurroundings(
    * Returns a warning if the spec asks for an internal network and the swarm uses the user-space
    * data plane. That data plane cannot block the outbound traffic of tasks.
    */
-  public Optional<String> shortfall(NetworkSpec spec) {
+  public Optional<String> isolationWarning(NetworkSpec spec) {
     return spec.internal() && !carried.isEmpty()
         ? Optional.of(
             "network "

@@ -35,11 +35,11 @@ public final class QuotaCheck {
   }
 
   /** The amounts of quota resources that one or more services request. */
-  private record Asked(long tasks, long cpus, long memory, long ports) {
-    static final Asked NONE = new Asked(0, 0, 0, 0);
+  private record Demand(long tasks, long cpus, long memory, long ports) {
+    static final Demand NONE = new Demand(0, 0, 0, 0);
 
-    Asked plus(Asked other) {
-      return new Asked(
+    Demand plus(Demand other) {
+      return new Demand(
           QuotaAmounts.sum(tasks, other.tasks),
           QuotaAmounts.sum(cpus, other.cpus),
           QuotaAmounts.sum(memory, other.memory),
@@ -62,19 +62,19 @@ public final class QuotaCheck {
     }
     for (Quota quota : state.cluster().spec().quotas()) {
       if (quota.covers(spec)) {
-        Asked own = asked(spec);
-        Asked before = present != null && quota.covers(present) ? asked(present) : Asked.NONE;
-        Asked others = others(quota, spec);
+        Demand own = asked(spec);
+        Demand before = present != null && quota.covers(present) ? asked(present) : Demand.NONE;
+        Demand others = others(quota, spec);
         Limits limits = new Limits(check, quota);
-        limits.tell(quota.tasks(), own.tasks, before.tasks, others.tasks, count("task"));
-        limits.tell(quota.nanoCpus(), own.cpus, before.cpus, others.cpus, Amounts::cpus);
-        limits.tell(
+        limits.checkLimit(quota.tasks(), own.tasks, before.tasks, others.tasks, count("task"));
+        limits.checkLimit(quota.nanoCpus(), own.cpus, before.cpus, others.cpus, Amounts::cpus);
+        limits.checkLimit(
             quota.memoryBytes(),
             own.memory,
             before.memory,
             others.memory,
             bytes -> Amounts.bytes(bytes) + " of memory");
-        limits.tell(quota.ports(), own.ports, before.ports, others.ports, count("port"));
+        limits.checkLimit(quota.ports(), own.ports, before.ports, others.ports, count("port"));
       }
     }
   }
@@ -84,7 +84,7 @@ public final class QuotaCheck {
   }
 
   private record Limits(Check check, Quota quota) {
-    void tell(long most, long own, long before, long others, LongFunction<String> text) {
+    void checkLimit(long most, long own, long before, long others, LongFunction<String> text) {
       check.that(
           most == 0 || own <= before || own <= most - others,
           "quota",
@@ -102,7 +102,7 @@ public final class QuotaCheck {
     }
   }
 
-  private Asked others(Quota quota, ServiceSpec spec) {
+  private Demand others(Quota quota, ServiceSpec spec) {
     Map<String, ServiceSpec> specs = new LinkedHashMap<>();
     for (Service service : state.services()) {
       if (!service.isRemoved()) {
@@ -114,17 +114,17 @@ public final class QuotaCheck {
     return specs.values().stream()
         .filter(quota::covers)
         .map(this::asked)
-        .reduce(Asked.NONE, Asked::plus);
+        .reduce(Demand.NONE, Demand::plus);
   }
 
   private static String key(ServiceSpec spec) {
     return spec.name().toLowerCase(Locale.ROOT);
   }
 
-  private Asked asked(ServiceSpec spec) {
+  private Demand asked(ServiceSpec spec) {
     long tasks = tasks(spec);
     Resources reserved = spec.task().resources().reserved();
-    return new Asked(
+    return new Demand(
         tasks,
         QuotaAmounts.product(tasks, reserved.nanoCpus()),
         QuotaAmounts.product(tasks, reserved.memoryBytes()),

@@ -123,7 +123,7 @@ final class QuotaUsage {
             .filter(task -> task.isDesiredAlive() && !task.state().isTerminal())
             .map(task -> Objects.requireNonNullElse(service.specAt(task.specVersion()), spec))
             .toList();
-    ServiceSpec wayBack = wayBack(service, running);
+    ServiceSpec wayBack = rollbackTarget(service, running);
     for (Resource resource : QuotaAmounts.OF_TASKS) {
       long wanted = product(tasks, ofTask(spec, resource));
       long present =
@@ -165,7 +165,7 @@ final class QuotaUsage {
    * Returns the spec that the service would automatically roll back to if its current update
    * failed. Returns null if no automatic rollback can happen.
    */
-  private static @Nullable ServiceSpec wayBack(Service service, List<ServiceSpec> running) {
+  private static @Nullable ServiceSpec rollbackTarget(Service service, List<ServiceSpec> running) {
     ServiceSpec now = service.spec();
     ServiceSpec good = service.previousSpec();
     boolean open =

@@ -124,8 +124,8 @@ final class RestrictedFields {
 
   private static void service() {
     RULES
-        .open(ServiceSpec.class, "name task mode update rollback endpoint disconnect job")
-        .open(ServiceSpec.class, "registryLogin networksOfService leftOut")
+        .allow(ServiceSpec.class, "name task mode update rollback endpoint disconnect job")
+        .allow(ServiceSpec.class, "registryLogin networksOfService leftOut")
         .when(
             ServiceSpec.class,
             "labels",
@@ -133,21 +133,21 @@ final class RestrictedFields {
             label -> isFree(label) || isOwnSetting(label),
             NO_SETTINGS
                 + ", except for load balancing, DNS and moves, with swarm4j.lb.drain at most 5m")
-        .open(ServiceMode.Replicated.class, "replicas")
-        .open(ServiceMode.ReplicatedJob.class, "maxConcurrent totalCompletions")
-        .open(UpdatePolicy.class, "parallelism delay failureAction monitor maxFailureRatio")
-        .open(UpdatePolicy.class, "order progressDeadline whilePaused")
-        .open(UpdatePolicy.class, "before canaries canaryShare promoteAfter approval")
-        .open(DisconnectPolicy.ReplaceAfter.class, "after onReturn")
-        .open(DisconnectPolicy.StopAfter.class, "after")
-        .open(DisconnectPolicy.Fence.class, "after")
-        .open(JobPolicy.class, "schedule onRequest deadline required concurrentRuns")
+        .allow(ServiceMode.Replicated.class, "replicas")
+        .allow(ServiceMode.ReplicatedJob.class, "maxConcurrent totalCompletions")
+        .allow(UpdatePolicy.class, "parallelism delay failureAction monitor maxFailureRatio")
+        .allow(UpdatePolicy.class, "order progressDeadline whilePaused")
+        .allow(UpdatePolicy.class, "before canaries canaryShare promoteAfter approval")
+        .allow(DisconnectPolicy.ReplaceAfter.class, "after onReturn")
+        .allow(DisconnectPolicy.StopAfter.class, "after")
+        .allow(DisconnectPolicy.Fence.class, "after")
+        .allow(JobPolicy.class, "schedule onRequest deadline required concurrentRuns")
         .when(
             JobPolicy.class, "parameters", Map.Entry.class, e -> !readsNode(e.getValue()), NO_NODE)
         .when(JobPolicy.class, "keepRuns", Integer.class, runs -> runs <= 100, "at most 100")
-        .open(JobSchedule.class, "cron zone missedRuns concurrency")
-        .open(EndpointSpec.class, "mode ports")
-        .open(PortSpec.class, "name protocol target")
+        .allow(JobSchedule.class, "cron zone missedRuns concurrency")
+        .allow(EndpointSpec.class, "mode ports")
+        .allow(PortSpec.class, "name protocol target")
         .given(
             PortSpec.class,
             "published",
@@ -163,17 +163,17 @@ final class RestrictedFields {
             Object.class,
             PortSpec.PublishMode.INGRESS::equals,
             "ingress mode")
-        .closed(PortSpec.class, "bind", "no address of the host")
-        .open(TaskSpec.class, "container resources restart placement networks dependsOn")
-        .open(TaskSpec.class, "forceUpdate")
+        .forbid(PortSpec.class, "bind", "no address of the host")
+        .allow(TaskSpec.class, "container resources restart placement networks dependsOn")
+        .allow(TaskSpec.class, "forceUpdate")
         .when(
             TaskSpec.class,
             "logDriver",
             TaskSpec.LogDriver.class,
             RestrictedFields::isBoundedLocalLog,
             "only the log drivers json-file and local, with the option max-size and optionally max-file, for at most 500m in all")
-        .open(TaskSpec.LogDriver.class, "name options")
-        .open(ResourceRequirements.class, "limits reservations memorySwappiness")
+        .allow(TaskSpec.LogDriver.class, "name options")
+        .allow(ResourceRequirements.class, "limits reservations memorySwappiness")
         .when(ResourceRequirements.class, "swapBytes", Long.class, swap -> swap == 0, "no swap")
         .given(
             ResourceRequirements.class,
@@ -181,27 +181,27 @@ final class RestrictedFields {
             Long.class,
             (its, most) -> its.profile.processes() == 0 || most <= its.profile.processes(),
             its -> "at most " + its.profile.processes())
-        .open(Resources.class, "nanoCpus memoryBytes")
-        .closed(Resources.class, "generic", "no devices or other generic resources")
-        .open(GenericResource.Discrete.class, "kind count")
-        .open(GenericResource.Named.class, "kind value")
-        .open(RestartPolicy.class, "condition delay maxAttempts window")
+        .allow(Resources.class, "nanoCpus memoryBytes")
+        .forbid(Resources.class, "generic", "no devices or other generic resources")
+        .allow(GenericResource.Discrete.class, "kind count")
+        .allow(GenericResource.Named.class, "kind value")
+        .allow(RestartPolicy.class, "condition delay maxAttempts window")
         .when(
             RestartPolicy.class,
             "backoff",
             Object.class,
             RestartPolicy.Backoff.DEFAULT::equals,
             "the default backoff")
-        .open(RestartPolicy.Backoff.class, "threshold max stableAfter")
+        .allow(RestartPolicy.Backoff.class, "threshold max stableAfter")
         .given(
             NetworkAttachmentSpec.class,
             "network",
             String.class,
             RestrictedFields::isOverlay,
             its -> "an overlay network instead of a network of the host")
-        .open(NetworkAttachmentSpec.class, "aliases address")
-        .closed(NetworkAttachmentSpec.class, "driverOptions", "no options")
-        .open(Dependency.class, "service condition stopInReverse");
+        .allow(NetworkAttachmentSpec.class, "aliases address")
+        .forbid(NetworkAttachmentSpec.class, "driverOptions", "no options")
+        .allow(Dependency.class, "service condition stopInReverse");
   }
 
   private static void container() {
@@ -213,9 +213,9 @@ final class RestrictedFields {
             String.class,
             (its, image) -> its.rules.allowsImage(image),
             its -> "an image of " + String.join(", ", its.rules.policy().images()))
-        .open(container, "command args workingDir user groups tty openStdin readOnly init")
-        .open(container, "stopSignal health probes healthTimes mounts secrets configs hosts")
-        .open(container, "moreHosts dns exposedPorts privileges hiddenEnv envOrder")
+        .allow(container, "command args workingDir user groups tty openStdin readOnly init")
+        .allow(container, "stopSignal health probes healthTimes mounts secrets configs hosts")
+        .allow(container, "moreHosts dns exposedPorts privileges hiddenEnv envOrder")
         .when(container, "env", Map.Entry.class, each -> !readsNode(each.getValue()), NO_NODE)
         .when(container, "hostname", String.class, name -> !readsNode(name), NO_NODE)
         .when(container, "labels", Map.Entry.class, RestrictedFields::isFree, NO_SETTINGS)
@@ -225,7 +225,7 @@ final class RestrictedFields {
             Duration.class,
             grace -> grace.compareTo(MAX_STOP) <= 0,
             "at most 5m")
-        .closed(container, "sysctls", "no kernel parameters")
+        .forbid(container, "sysctls", "no kernel parameters")
         .when(
             container,
             "ulimits",
@@ -235,20 +235,20 @@ final class RestrictedFields {
                     && Math.min(limit.soft(), limit.hard()) >= 0
                     && limit.hard() <= MAX_OPEN_FILES,
             "only nofile, up to " + MAX_OPEN_FILES)
-        .open(ContainerSpec.Ulimit.class, "name soft hard")
+        .allow(ContainerSpec.Ulimit.class, "name soft hard")
         .when(container, "oomScoreAdj", Integer.class, score -> score > 0, "0 or more")
-        .open(HostAddress.class, "name address")
-        .closed(ContainerSpec.DnsConfig.class, "nameservers", "the swarm's name servers")
-        .open(ContainerSpec.DnsConfig.class, "search options")
-        .closed(Privileges.class, "privileged", "no privileged mode")
+        .allow(HostAddress.class, "name address")
+        .forbid(ContainerSpec.DnsConfig.class, "nameservers", "the swarm's name servers")
+        .allow(ContainerSpec.DnsConfig.class, "search options")
+        .forbid(Privileges.class, "privileged", "no privileged mode")
         .when(
             Privileges.class,
             "capabilitiesAdd",
             String.class,
             BIND_CAPABILITY.asMatchPredicate(),
             "no added capabilities except NET_BIND_SERVICE")
-        .closed(Privileges.class, "devices", "no devices")
-        .open(Privileges.class, "capabilitiesDrop")
+        .forbid(Privileges.class, "devices", "no devices")
+        .allow(Privileges.class, "capabilitiesDrop")
         .when(
             Privileges.class,
             "securityOptions",
@@ -269,38 +269,38 @@ final class RestrictedFields {
             its -> "a name, whose only placeholders are .Service.ID, .Service.Name and .Task.Slot")
         .when(Mount.class, "target", String.class, target -> !readsNode(target), NO_NODE)
         .when(Mount.class, "driver", String.class, "local"::equals, "the driver local")
-        .closed(Mount.class, "driverOptions", "no options, which could mount a path of the host")
+        .forbid(Mount.class, "driverOptions", "no options, which could mount a path of the host")
         .when(
             Mount.class,
             "labels",
             Map.Entry.class,
             label -> isFree(label) && !readsNode(label.getValue()),
             NO_SETTINGS + ", and " + NO_NODE)
-        .open(Mount.class, "readOnly noCopy tmpfsBytes tmpfsMode subpath")
-        .closed(Mount.class, "propagation", "no propagation")
+        .allow(Mount.class, "readOnly noCopy tmpfsBytes tmpfsMode subpath")
+        .forbid(Mount.class, "propagation", "no propagation")
         .when(
             Mount.class,
             "options",
             String.class,
             TMPFS_OPTION.asMatchPredicate(),
             "exec, noexec, nosuid, nodev, noatime, uid, gid or mode")
-        .open(SecretReference.class, "secret file onChange")
-        .open(ConfigReference.class, "config file onChange")
-        .open(FileTarget.class, "name uid gid")
+        .allow(SecretReference.class, "secret file onChange")
+        .allow(ConfigReference.class, "config file onChange")
+        .allow(FileTarget.class, "name uid gid")
         .when(FileTarget.class, "mode", Integer.class, mode -> mode <= 0777, "0 to 0777")
-        .open(Probes.class, "startup readiness liveness")
-        .open(HealthCheck.class, "probe")
-        .open(HealthCheck.Probe.Exec.class, "command")
-        .open(HealthCheck.Probe.Shell.class, "line")
-        .open(HealthCheck.Probe.Http.class, "port path")
-        .open(HealthCheck.Probe.Tcp.class, "port")
-        .closed(
+        .allow(Probes.class, "startup readiness liveness")
+        .allow(HealthCheck.class, "probe")
+        .allow(HealthCheck.Probe.Exec.class, "command")
+        .allow(HealthCheck.Probe.Shell.class, "line")
+        .allow(HealthCheck.Probe.Http.class, "port path")
+        .allow(HealthCheck.Probe.Tcp.class, "port")
+        .forbid(
             HealthCheck.Probe.Callback.class,
             "name",
             "no callback probes, which run code of the application that hosts the node");
     for (Class<?> times : List.of(HealthCheck.class, HealthTimes.class)) {
       RULES
-          .open(times, "timeout retries startPeriod")
+          .allow(times, "timeout retries startPeriod")
           .when(
               times,
               "interval startInterval",
@@ -322,26 +322,26 @@ final class RestrictedFields {
                     + its.rules.policy().constraints().stream()
                         .map(key -> " and " + key)
                         .collect(Collectors.joining()))
-        .open(Constraint.class, "key operator value written")
-        .open(Placement.class, "preferences maxReplicasPerNode platforms topology")
-        .open(Placement.SpreadPreference.class, "descriptor")
-        .open(Placement.Platform.class, "os architecture")
-        .open(TopologyLimit.class, "attribute maxSkew maxReplicas weight")
+        .allow(Constraint.class, "key operator value written")
+        .allow(Placement.class, "preferences maxReplicasPerNode platforms topology")
+        .allow(Placement.SpreadPreference.class, "descriptor")
+        .allow(Placement.Platform.class, "os architecture")
+        .allow(TopologyLimit.class, "attribute maxSkew maxReplicas weight")
         .given(
             Placement.class,
             "affinities",
             Affinity.class,
-            RestrictedFields::isAboutOwn,
+            RestrictedFields::hasSameOwner,
             its -> "only affinities to services of the same stack")
-        .open(Affinity.class, "kind service attribute weight")
-        .closed(Placement.class, "wishes", "no soft constraints")
-        .open(SoftConstraint.class, "constraint weight")
-        .closed(Placement.class, "priority", "no priority");
+        .allow(Affinity.class, "kind service attribute weight")
+        .forbid(Placement.class, "wishes", "no soft constraints")
+        .allow(SoftConstraint.class, "constraint weight")
+        .forbid(Placement.class, "priority", "no priority");
   }
 
   private static void others() {
     RULES
-        .open(NetworkSpec.class, "name internal attachable ipv6 encrypted")
+        .allow(NetworkSpec.class, "name internal attachable ipv6 encrypted")
         .when(NetworkSpec.class, "labels", Map.Entry.class, RestrictedFields::isFree, NO_SETTINGS)
         .when(NetworkSpec.class, "driver", String.class, "overlay"::equals, "overlay")
         .when(
@@ -350,20 +350,20 @@ final class RestrictedFields {
             Map.Entry.class,
             option -> option.getKey().equals("encrypted"),
             "no option but encrypted")
-        .closed(NetworkSpec.class, "ingress", "no ingress network")
-        .closed(NetworkSpec.class, "pools", "no subnet; the swarm assigns a free subnet")
-        .open(NetworkSpec.IpPool.class, "subnet range gateway reserved")
-        .open(ExecSpec.class, "command env workingDir user stdin tty size actor")
+        .forbid(NetworkSpec.class, "ingress", "no ingress network")
+        .forbid(NetworkSpec.class, "pools", "no subnet; the swarm assigns a free subnet")
+        .allow(NetworkSpec.IpPool.class, "subnet range gateway reserved")
+        .allow(ExecSpec.class, "command env workingDir user stdin tty size actor")
         .given(
             ExecSpec.class,
             "processes",
             Object.class,
             (its, set) -> its.spec instanceof ExecSpec top && isPlainListing(top.command()),
             its -> "only ps or ps -ef, because the command runs on the node")
-        .open(TerminalSize.class, "columns rows");
+        .allow(TerminalSize.class, "columns rows");
     for (Class<?> payload : List.of(SecretSpec.class, ConfigSpec.class)) {
       RULES
-          .open(payload, "name data")
+          .allow(payload, "name data")
           .when(payload, "labels", Map.Entry.class, RestrictedFields::isFree, NO_SETTINGS)
           .given(
               payload,
@@ -543,7 +543,7 @@ final class RestrictedFields {
    * service of that tenant. In the default scope, the affinity must name the service itself or a
    * service of the same stack.
    */
-  private boolean isAboutOwn(Affinity rule) {
+  private boolean hasSameOwner(Affinity rule) {
     ServiceSpec own = (ServiceSpec) spec;
     Service other = whole.in(scope).serviceNamed(rule.service());
     String stack = own.labels().get(Quota.NAMESPACE);

@@ -50,7 +50,7 @@ public record RestrictedProfile(
       run(request);
     } else if (!onlyShrinks(request)) {
       PolicyRules rules = PolicyRules.of(request.state(), request.scope());
-      request.change(ServiceSpec.class, spec -> rules.placed(completed(spec)));
+      request.change(ServiceSpec.class, spec -> rules.placed(withDefaultLimits(spec)));
       request.after(Record.class).ifPresent(spec -> check(request, spec).orThrow());
     }
   }
@@ -72,7 +72,7 @@ public record RestrictedProfile(
           "",
           nodes + ", which the policy adds when you update the job");
       check.that(
-          completed(job.spec()).equals(job.spec()),
+          withDefaultLimits(job.spec()).equals(job.spec()),
           Fault.Code.MISSING,
           "task.resources.limits",
           "",
@@ -143,7 +143,7 @@ public record RestrictedProfile(
     return pulled;
   }
 
-  private ServiceSpec completed(ServiceSpec spec) {
+  private ServiceSpec withDefaultLimits(ServiceSpec spec) {
     return spec.withTask(spec.task().withResources(limited(spec.task().resources())));
   }
 

@@ -80,12 +80,12 @@ final class ScopeQuotas {
     if (limits.entrySet().stream().anyMatch(most -> after.of(most.getKey()) > most.getValue())) {
       QuotaUsage before = new QuotaUsage(state, members(Change::before));
       limits.forEach(
-          (resource, most) -> tell(resource, most, before.of(resource), after.of(resource)));
+          (resource, most) -> checkLimit(resource, most, before.of(resource), after.of(resource)));
     }
     check.orThrow();
   }
 
-  private void tell(Resource resource, long most, long before, long after) {
+  private void checkLimit(Resource resource, long most, long before, long after) {
     check.that(
         after <= most || after <= before,
         name(resource),
@@ -109,8 +109,8 @@ final class ScopeQuotas {
     boolean grows =
         before == null || QuotaUsage.tasks(state, after) > QuotaUsage.tasks(state, before);
     for (Resource resource : List.of(Resource.CPU, Resource.MEMORY, Resource.TASKS)) {
-      String lack = lack(after.spec(), resource);
-      boolean hadIt = before != null && lack(before.spec(), resource) != null;
+      String lack = missingBound(after.spec(), resource);
+      boolean hadIt = before != null && missingBound(before.spec(), resource) != null;
       if (scope.quota().limit(resource).isPresent() && lack != null && (grows || !hadIt)) {
         check.that(
             false,
@@ -128,7 +128,7 @@ final class ScopeQuotas {
     }
   }
 
-  private static @Nullable String lack(ServiceSpec spec, Resource resource) {
+  private static @Nullable String missingBound(ServiceSpec spec, Resource resource) {
     JobSchedule schedule = spec.effectiveJob().schedule();
     if (schedule != null && schedule.concurrency() == JobSchedule.Concurrency.ALLOW) {
       return "a schedule whose runs do not overlap";

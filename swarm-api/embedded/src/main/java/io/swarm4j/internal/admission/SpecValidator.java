@@ -86,7 +86,7 @@ public final class SpecValidator {
    * ClusterVolumes.NONE}. The application uses {@code volumes} to tell the scheduler where its
    * cluster volumes are located. Returns this validator.
    */
-  public SpecValidator knowing(ClusterVolumes volumes) {
+  public SpecValidator withClusterVolumes(ClusterVolumes volumes) {
     clusterVolumes = !ClusterVolumes.NONE.equals(volumes);
     return this;
   }
@@ -98,7 +98,7 @@ public final class SpecValidator {
    */
   public ServiceSpec newService(ServiceSpec wanted) {
     ServiceSpec spec = AdmissionRun.admitted(state, null, wanted);
-    WorkerCheck.keeps(null, spec);
+    WorkerCheck.requireAllowedChange(null, spec);
     Service taken = state.serviceNamed(spec.name());
     if (taken != null) {
       throw new ConflictException(
@@ -125,7 +125,7 @@ public final class SpecValidator {
   /** Validates a new or changed service that the request has already written to the state. */
   void storedService(@Nullable Service before, Service after) {
     if (before == null) {
-      WorkerCheck.keeps(null, after.spec());
+      WorkerCheck.requireAllowedChange(null, after.spec());
       references(after.spec(), after.id(), null).orThrow();
     } else {
       requireChangeable(before, after.spec());
@@ -133,7 +133,7 @@ public final class SpecValidator {
   }
 
   private void requireChangeable(Service service, ServiceSpec spec) {
-    WorkerCheck.keeps(service.spec(), spec);
+    WorkerCheck.requireAllowedChange(service.spec(), spec);
     references(spec, service.id(), service.spec())
         .that(
             spec.name().equals(service.name()),

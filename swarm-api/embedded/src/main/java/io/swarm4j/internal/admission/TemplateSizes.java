@@ -145,7 +145,7 @@ final class TemplateSizes {
     sizes.addFiles(files);
     long growth = sizes.addVariables(variables);
     for (String text : texts) {
-      growth += Math.max(0, sizes.filledIn(text) - bytes(text));
+      growth += Math.max(0, sizes.expandedSize(text) - bytes(text));
     }
     return OptionalLong.of(growth + sizes.growthOf(files));
   }
@@ -185,7 +185,7 @@ final class TemplateSizes {
     Map<String, Long> filled = new HashMap<>();
     Map<String, Long> growth = new HashMap<>();
     for (var variable : variables.stream().distinct().toList()) {
-      long size = filledIn(variable.getValue());
+      long size = expandedSize(variable.getValue());
       filled.merge(variable.getKey(), size, Math::max);
       growth.merge(variable.getKey(), size - bytes(variable.getValue()), Math::max);
     }
@@ -198,14 +198,14 @@ final class TemplateSizes {
     long growth = 0;
     for (var file : files) {
       if (file.getValue().templated()) {
-        long size = known.computeIfAbsent(file.getValue(), payload -> filledIn(text(payload)));
+        long size = known.computeIfAbsent(file.getValue(), payload -> expandedSize(text(payload)));
         growth += Math.max(0, size - file.getValue().data().size());
       }
     }
     return growth;
   }
 
-  private long filledIn(String text) {
+  private long expandedSize(String text) {
     if (!isTemplate(text)) {
       return bytes(text);
     }

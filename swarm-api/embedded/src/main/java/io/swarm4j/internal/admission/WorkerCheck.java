@@ -32,7 +32,7 @@ public final class WorkerCheck {
    * service into a declared worker. A declared worker is a singleton, shard or job that the
    * application declares in code.
    */
-  public static void keeps(@Nullable ServiceSpec before, ServiceSpec after) {
+  public static void requireAllowedChange(@Nullable ServiceSpec before, ServiceSpec after) {
     if (before == null || !WorkerLabels.isWorker(before)) {
       Check.of("ServiceSpec")
           .that(

@@ -45,7 +45,7 @@ public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
       wanted = wanted.withMode(present.spec().mode());
     }
     ServiceSpec next = admitted(present, withCounterOf(present.spec(), wanted), admission);
-    if (abandoned == null || retries || !isAgain(abandoned, next, asked)) {
+    if (abandoned == null || retries || !repeatsAbandoned(abandoned, next, asked)) {
       return new AppliedSpec(next, false);
     }
     boolean sameReplicas = next.mode().equals(abandoned.mode()) && !wasScaledSince(present);
@@ -93,7 +93,8 @@ public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
    *
    * @param abandoned the spec of an earlier update that was aborted or rolled back
    */
-  private static boolean isAgain(ServiceSpec abandoned, ServiceSpec next, ServiceSpec asked) {
+  private static boolean repeatsAbandoned(
+      ServiceSpec abandoned, ServiceSpec next, ServiceSpec asked) {
     ServiceSpec counted = next.withTask(next.task().withForceUpdate(asked.task().forceUpdate()));
     return withCounterOf(abandoned, counted)
         .withMode(abandoned.mode())

@@ -48,7 +48,7 @@ public record ClusterApi(Host host) {
                   tx,
                   spec.equals(present.spec())
                       ? present
-                      : locked(present.withSpec(spec), host.nodes().areProcesses()));
+                      : syncUnlockKey(present.withSpec(spec), host.nodes().areProcesses()));
           return next.equals(present) ? present : tx.put(next);
         });
   }
@@ -71,7 +71,7 @@ public record ClusterApi(Host host) {
    *
    * @throws ConflictException if auto-lock is enabled but the managers are not separate processes
    */
-  public static Cluster locked(Cluster cluster, boolean processes) {
+  public static Cluster syncUnlockKey(Cluster cluster, boolean processes) {
     boolean wanted = cluster.spec().autoLock();
     if (wanted && !processes) {
       throw new ConflictException(

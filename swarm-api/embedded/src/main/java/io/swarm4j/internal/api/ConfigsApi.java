@@ -44,7 +44,7 @@ public final class ConfigsApi extends VersionedApi<Config, ConfigSpec> implement
   }
 
   @Override
-  Config make(ConfigSpec spec, int version, Ids ids) {
+  Config newVersion(ConfigSpec spec, int version, Ids ids) {
     return new Config(ids.config(), Meta.NEW, spec, version);
   }
 

@@ -70,7 +70,7 @@ final class DeadEnd {
    * on the stack has begun. In that case, {@link #isReached} may become true through the passing of
    * time alone.
    */
-  boolean isNear() {
+  boolean isGracePeriodRunning() {
     return doomedSince != null || crashingSince != null;
   }
 

@@ -18,7 +18,7 @@ public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
   private final Executor executor;
   private final Consumer<Commit> onCommit;
   private final LongConsumer onGap;
-  private AutoCloseable present = () -> {};
+  private AutoCloseable subscription = () -> {};
   private boolean closed;
 
   private EndlessWatch(
@@ -47,7 +47,7 @@ public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
 
   private synchronized void follow(long after) {
     if (!closed) {
-      present = state.follow(after, executor, this);
+      subscription = state.follow(after, executor, this);
     }
   }
 
@@ -65,6 +65,6 @@ public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
   @Override
   public synchronized void close() throws Exception {
     closed = true;
-    present.close();
+    subscription.close();
   }
 }

@@ -69,9 +69,9 @@ public record NetworksApi(Host host) implements Networks {
     NetworkSpec usable = ofStack ? surroundings.ofStack(tx, spec) : spec;
     SpecValidator.newNetwork(tx, usable, surroundings);
     if (!usable.equals(spec)) {
-      LOG.warn(NetworkSurroundings.otherSubnet(tx, spec));
+      LOG.warn(NetworkSurroundings.subnetChangedWarning(tx, spec));
     }
-    surroundings.shortfall(spec).ifPresent(LOG::warn);
+    surroundings.isolationWarning(spec).ifPresent(LOG::warn);
     return tx.put(Network.create(id, usable));
   }
 
@@ -144,7 +144,7 @@ public record NetworksApi(Host host) implements Networks {
     return ServiceWrites.neededSpecs(service).stream()
             .flatMap(spec -> spec.task().networks().stream())
             .anyMatch(wish -> network.equals(NetworkLookup.find(state, wish.network())))
-        || isOnUnnamed(state, service, network);
+        || hasImplicitAttachment(state, service, network);
   }
 
   /**
@@ -152,7 +152,7 @@ public record NetworksApi(Host host) implements Networks {
    * network. The tasks are checked because a tenant's tasks are also attached to networks that
    * their spec does not list.
    */
-  private static boolean isOnUnnamed(State state, Service service, Network network) {
+  private static boolean hasImplicitAttachment(State state, Service service, Network network) {
     return !service.scope().isEmpty()
         && state.tasksOf(service.id()).stream()
             .filter(Holdings::isHolder)
@@ -173,7 +173,7 @@ public record NetworksApi(Host host) implements Networks {
       }
       if (network.spec().ingress()
           && (NetworkLookup.publishesIngress(service.spec())
-              || isOnUnnamed(seen, service, network))) {
+              || hasImplicitAttachment(seen, service, network))) {
         throw new ConflictException(
             ConflictException.Kind.IN_USE,
             "ingress network cannot be removed because service "

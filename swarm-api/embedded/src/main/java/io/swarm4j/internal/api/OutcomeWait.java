@@ -43,7 +43,7 @@ final class OutcomeWait {
    * The polling interval while the outcome depends on something that produces no state change, such
    * as an unopened port or a missing leader.
    */
-  private static final Duration AGAIN = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   private final Host host;
   private final Loop loop;
@@ -102,7 +102,7 @@ final class OutcomeWait {
   }
 
   private void begin() {
-    Timer limit = loop.schedule(timeout, this::timeIsOver);
+    Timer limit = loop.schedule(timeout, this::onTimeout);
     Callbacks.whenComplete(
         result,
         (outcomes, failure) -> {
@@ -144,8 +144,8 @@ final class OutcomeWait {
     }
   }
 
-  private Convergences present(View view, ServiceId id) {
-    return host.present(view, view.service(id), steady);
+  private Convergences convergenceOf(View view, ServiceId id) {
+    return host.convergenceOf(view, view.service(id), steady);
   }
 
   private void check() {
@@ -168,12 +168,12 @@ final class OutcomeWait {
     MonotonicTime now = MonotonicTime.now(loop);
     if (deadEnd != null
         && host.state().isLed()
-        && deadEnd.isReached(view, id -> present(view, id).judge(id), now)) {
+        && deadEnd.isReached(view, id -> convergenceOf(view, id).judge(id), now)) {
       giveUp(start.until(now));
       return;
     }
-    boolean soon = !host.state().isLed() || (deadEnd != null && deadEnd.isNear());
-    Duration wait = soon ? AGAIN : untilNext(view);
+    boolean soon = !host.state().isLed() || (deadEnd != null && deadEnd.isGracePeriodRunning());
+    Duration wait = soon ? POLL_INTERVAL : untilNext(view);
     next = wait == null ? Timer.NONE : loop.schedule(wait, this::check);
   }
 
@@ -188,7 +188,7 @@ final class OutcomeWait {
     if (outcomes != null) {
       result.complete(outcomes);
     } else if (late) {
-      timeIsOver();
+      onTimeout();
     } else {
       check();
     }
@@ -200,7 +200,7 @@ final class OutcomeWait {
     }
     Map<ServiceId, Convergence> outcomes = new LinkedHashMap<>();
     for (ServiceId id : services) {
-      Convergence outcome = present(view, id).judge(id);
+      Convergence outcome = convergenceOf(view, id).judge(id);
       if (outcome == null || outcome instanceof Convergence.TimedOut) {
         // Keeps waiting, because the service is still changing or waits for a paused node, which
         // may be reactivated before the timeout.
@@ -218,18 +218,18 @@ final class OutcomeWait {
   private @Nullable Duration untilNext(View view) {
     List<Duration> waits = new ArrayList<>();
     for (ServiceId id : services) {
-      Convergences present = present(view, id);
+      Convergences present = convergenceOf(view, id);
       Instant due = present.next(id);
       if (due.isBefore(Instant.MAX)) {
         waits.add(Duration.between(present.now(), due));
       } else if (!present.ports().isEmpty()) {
-        waits.add(AGAIN);
+        waits.add(POLL_INTERVAL);
       }
     }
     return waits.stream().min(Duration::compareTo).orElse(null);
   }
 
-  private void timeIsOver() {
+  private void onTimeout() {
     late = true;
     if (confirming || result.isDone()) {
       return;
@@ -241,7 +241,7 @@ final class OutcomeWait {
     View view = host.known();
     Map<ServiceId, Convergence> outcomes = new LinkedHashMap<>();
     for (ServiceId id : services) {
-      Convergences present = present(view, id);
+      Convergences present = convergenceOf(view, id);
       Convergence outcome =
           host.state().isLed() ? present.judge(id) : present.leaderless(id, waited);
       if (outcome instanceof Convergence.TimedOut blocked) {

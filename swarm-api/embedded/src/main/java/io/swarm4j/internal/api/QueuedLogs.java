@@ -37,7 +37,7 @@ final class QueuedLogs implements Logs, LogReceiver {
    * A queue of log lines that only the reader's thread accesses. When this queue is empty, the
    * reader takes all pending lines at once under the lock.
    */
-  private ArrayDeque<LogEntry> own = new ArrayDeque<>();
+  private ArrayDeque<LogEntry> readerQueue = new ArrayDeque<>();
 
   private final List<LogGap> gaps = new ArrayList<>();
   private final LogPrefetch prefetch = new LogPrefetch();
@@ -99,7 +99,7 @@ final class QueuedLogs implements Logs, LogReceiver {
 
   @Override
   public boolean hasNext() {
-    if (!own.isEmpty()) {
+    if (!readerQueue.isEmpty()) {
       return true;
     }
     if (waiting.time() instanceof VirtualTime virtual
@@ -112,10 +112,10 @@ final class QueuedLogs implements Logs, LogReceiver {
       while (entries.isEmpty() && !over) {
         arrived.await();
       }
-      ArrayDeque<LogEntry> read = own;
-      own = entries;
+      ArrayDeque<LogEntry> read = readerQueue;
+      readerQueue = entries;
       entries = read;
-      return !own.isEmpty();
+      return !readerQueue.isEmpty();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new UnavailableException("interrupted while waiting for output", interrupted);
@@ -138,7 +138,7 @@ final class QueuedLogs implements Logs, LogReceiver {
     if (!hasNext()) {
       throw new NoSuchElementException("there are no more lines");
     }
-    LogEntry entry = own.remove();
+    LogEntry entry = readerQueue.remove();
     prefetch.taken(entry);
     return entry;
   }

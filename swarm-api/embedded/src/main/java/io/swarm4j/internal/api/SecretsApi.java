@@ -44,7 +44,7 @@ public final class SecretsApi extends VersionedApi<Secret, SecretSpec> implement
   }
 
   @Override
-  Secret make(SecretSpec spec, int version, Ids ids) {
+  Secret newVersion(SecretSpec spec, int version, Ids ids) {
     return new Secret(ids.secret(), Meta.NEW, spec, version);
   }
 

@@ -42,9 +42,9 @@ final class ServiceConnections {
   private static final int STRIDE = 10_037;
 
   /** The connect timeout for a task if other tasks remain to be tried. */
-  private static final Duration ATTEMPT = Duration.ofSeconds(3);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-  private static final Duration LAST_ATTEMPT = Duration.ofSeconds(15);
+  private static final Duration LAST_CONNECT_TIMEOUT = Duration.ofSeconds(15);
 
   private final NodeStreams streams;
   private final Time time;
@@ -64,7 +64,7 @@ final class ServiceConnections {
     Check.of("connection to service " + service.name())
         .that(port >= 1 && port <= HIGHEST_PORT, "port", port, "1 to " + HIGHEST_PORT)
         .orThrow();
-    UsageApi.requireLeaderKnows(view, "connect");
+    UsageApi.requireLeaderSupports(view, "connect");
     Duration drain = ServiceBalancing.orDefault(service.spec().labels()).drain();
     List<Task> candidates =
         only == null
@@ -83,7 +83,7 @@ final class ServiceConnections {
             new TaskRequest.Connect(task.id(), port, drain),
             service.name(),
             time,
-            refusals.size() + 1 < candidates.size() ? ATTEMPT : LAST_ATTEMPT);
+            refusals.size() + 1 < candidates.size() ? CONNECT_TIMEOUT : LAST_CONNECT_TIMEOUT);
       } catch (ConnectException refused) {
         refusals.add(view.nameOf(task) + ": " + refused.getMessage());
       }

@@ -78,7 +78,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   public CompletionStage<Service> createAsync(ServiceSpec spec) {
     return host.call(
         context ->
-            ImagePins.ask(
+            ImagePins.resolve(
                 registry,
                 List.of(spec),
                 pins ->
@@ -100,7 +100,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
     ControllerCall.refuseWrite();
     return host.call(
         context ->
-            ImagePins.ask(
+            ImagePins.resolve(
                 registry,
                 List.of(spec),
                 pins ->
@@ -151,7 +151,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   @Override
   public CompletionStage<ServicePlan> planAsync(ServiceSpec spec) {
     RequestContext context = host.context();
-    return ImagePins.ask(registry, List.of(spec), pins -> plan(context, spec, pins));
+    return ImagePins.resolve(registry, List.of(spec), pins -> plan(context, spec, pins));
   }
 
   private CompletionStage<ServicePlan> plan(
@@ -206,7 +206,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
                 state -> Lookup.service(state, service).spec(),
                 change,
                 spec ->
-                    ImagePins.ask(registry, List.of(spec))
+                    ImagePins.resolve(registry, List.of(spec))
                         .thenApply(pins -> tx -> replaced(tx, service, spec, pins))));
   }
 
@@ -229,7 +229,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   public CompletionStage<Service> updateAsync(String service, long version, ServiceSpec spec) {
     return host.call(
         context ->
-            ImagePins.ask(
+            ImagePins.resolve(
                 registry,
                 List.of(spec),
                 pins ->
@@ -430,7 +430,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   @Override
   public ServiceHealth health(String service) {
     Service found = get(service);
-    return host.present(host.view(), found, Tally.MOMENT).health(found);
+    return host.convergenceOf(host.view(), found, Tally.DEFAULT_STEADY_TIME).health(found);
   }
 
   @Override
@@ -444,17 +444,17 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
     if (host.isTenant() && !service.scope().equals(host.scope())) {
       throw new NotFoundException("scope " + host.scope() + " has no such service");
     }
-    return host.present(state, service, Tally.MOMENT).account(service);
+    return host.convergenceOf(state, service, Tally.DEFAULT_STEADY_TIME).account(service);
   }
 
   @Override
   public Convergence await(String service, Duration timeout) {
-    return await(service, timeout, Tally.MOMENT);
+    return await(service, timeout, Tally.DEFAULT_STEADY_TIME);
   }
 
   @Override
   public CompletionStage<Convergence> awaitAsync(String service, Duration timeout) {
-    return awaitAsync(service, timeout, Tally.MOMENT);
+    return awaitAsync(service, timeout, Tally.DEFAULT_STEADY_TIME);
   }
 
   @Override

@@ -64,10 +64,10 @@ final class StackDeployment {
   private final List<String> removed = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final List<Fault> faults = new ArrayList<>();
-  private final Set<String> told = new HashSet<>();
+  private final Set<String> reportedExternals = new HashSet<>();
 
   /** The new versions that this deployment has added to existing secrets and configs. */
-  private final List<PayloadVersion> news = new ArrayList<>();
+  private final List<PayloadVersion> newVersions = new ArrayList<>();
 
   StackDeployment(
       Transaction tx,
@@ -87,7 +87,7 @@ final class StackDeployment {
   Deployment run(Leftovers leftovers) {
     StackOwnership.requireNames(tx, stack);
     List<ComposeFault> missing = missingExternals();
-    missing.forEach(external -> told.add(external.value()));
+    missing.forEach(external -> reportedExternals.add(external.value()));
     stack.networks().forEach(spec -> collect(spec.name(), () -> network(spec)));
     stack.secrets().forEach(this::secret);
     stack.configs().forEach(this::config);
@@ -114,7 +114,7 @@ final class StackDeployment {
       step.run();
     } catch (InvalidSpecException refused) {
       refused.faults().stream()
-          .filter(fault -> !isToldOfExternal(fault))
+          .filter(fault -> !isReportedExternal(fault))
           .forEach(fault -> faults.add(fault.under(name)));
     }
   }
@@ -123,8 +123,9 @@ final class StackDeployment {
    * Returns whether an error is about a missing external network, secret or config that has already
    * been reported. Each missing object is reported only once, no matter how many services use it.
    */
-  private boolean isToldOfExternal(Fault fault) {
-    return fault.code() == Fault.Code.UNKNOWN_REFERENCE && told.contains(fault.value());
+  private boolean isReportedExternal(Fault fault) {
+    return fault.code() == Fault.Code.UNKNOWN_REFERENCE
+        && reportedExternals.contains(fault.value());
   }
 
   private List<ComposeFault> missingExternals() {
@@ -158,9 +159,9 @@ final class StackDeployment {
   private void network(NetworkSpec wanted) {
     NetworkSpec spec = surroundings.ofStack(tx, wanted);
     if (!spec.equals(wanted)) {
-      warnings.add(NetworkSurroundings.otherSubnet(tx, wanted));
+      warnings.add(NetworkSurroundings.subnetChangedWarning(tx, wanted));
     }
-    surroundings.shortfall(spec).ifPresent(warnings::add);
+    surroundings.isolationWarning(spec).ifPresent(warnings::add);
     Network present = tx.networkNamed(spec.name());
     if (present != null) {
       boolean otherSubnet = present.spec().equals(wanted.withPools(List.of()));
@@ -198,7 +199,7 @@ final class StackDeployment {
       created.add("secret " + spec.name());
     } else if (!present.spec().data().equals(spec.data())) {
       Meta meta = Meta.NEW.ownedBy(present.meta().owner());
-      news.add(put(new Secret(ids.secret(), meta, spec, present.version() + 1)));
+      newVersions.add(put(new Secret(ids.secret(), meta, spec, present.version() + 1)));
       updated.add("secret " + spec.name());
     } else if (!AdmissionRun.wouldBecome(present.spec().withLabels(spec.labels()), present)) {
       put(present.withSpec(present.spec().withLabels(spec.labels())));
@@ -215,7 +216,7 @@ final class StackDeployment {
       created.add("config " + spec.name());
     } else if (!present.spec().data().equals(spec.data())) {
       Meta meta = Meta.NEW.ownedBy(present.meta().owner());
-      news.add(put(new Config(ids.config(), meta, spec, present.version() + 1)));
+      newVersions.add(put(new Config(ids.config(), meta, spec, present.version() + 1)));
       updated.add("config " + spec.name());
     } else if (!AdmissionRun.wouldBecome(present.spec().withLabels(spec.labels()), present)) {
       put(present.withSpec(present.spec().withLabels(spec.labels())));
@@ -261,7 +262,7 @@ final class StackDeployment {
       updated.add("service " + spec.name());
     }
     if (present.spec().task().equals(spec.task())) {
-      tellOfFormerVersions(spec);
+      warnOfStaleVersions(spec);
     }
   }
 
@@ -270,9 +271,10 @@ final class StackDeployment {
    * that the running tasks will not receive. Running tasks keep the old version unless the service
    * sets {@code x-on-change} for that secret or config.
    */
-  private void tellOfFormerVersions(ServiceSpec spec) {
+  private void warnOfStaleVersions(ServiceSpec spec) {
     for (PayloadReference reference : spec.task().container().payloads()) {
-      if (reference.onChange() == ChangePolicy.NONE && news.stream().anyMatch(reference::follows)) {
+      if (reference.onChange() == ChangePolicy.NONE
+          && newVersions.stream().anyMatch(reference::follows)) {
         warnings.add(
             spec.name()
                 + ": running tasks keep the former version of "

@@ -124,7 +124,7 @@ public record StacksApi(Host host) implements Stacks {
   public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
     return host.call(
         context ->
-            ImagePins.ask(
+            ImagePins.resolve(
                     host.registry(),
                     stack.services(),
                     pins ->
@@ -265,7 +265,7 @@ public record StacksApi(Host host) implements Stacks {
     }
     List<ServiceId> ids = services.stream().map(Service::id).toList();
     return host.forUsers(
-        OutcomeWait.begin(host, ids, timeout, Tally.MOMENT, new DeadEnd(host, ids))
+        OutcomeWait.begin(host, ids, timeout, Tally.DEFAULT_STEADY_TIME, new DeadEnd(host, ids))
             .thenApply(outcomes -> named(services, outcomes)));
   }
 

@@ -60,7 +60,7 @@ final class TaskSocket extends SocketImpl {
       new ConcurrentHashMap<>(
           Map.of(SO_TIMEOUT, 0, SO_LINGER, false, SO_SNDBUF, CHUNK, SO_RCVBUF, CREDIT, IP_TOS, 0));
   private volatile NodeStreams.Stream stream = part -> {};
-  private long room = ToTask.FIRST_INPUT_CREDIT;
+  private long sendCredit = ToTask.FIRST_INPUT_CREDIT;
   private long consumed;
   private boolean connected;
   private boolean inputEnded;
@@ -119,7 +119,7 @@ final class TaskSocket extends SocketImpl {
           if (part instanceof FromTask.Connected) {
             connected = true;
           } else if (part instanceof FromTask.InputCredit more) {
-            room += more.bytes();
+            sendCredit += more.bytes();
           } else if (part instanceof FromTask.End last) {
             end = last.outcome();
           } else if (part instanceof FromTask.Output output) {
@@ -215,15 +215,15 @@ final class TaskSocket extends SocketImpl {
    * Waits until send credit is available, takes up to {@code wanted} bytes of credit, and returns
    * the number of bytes taken.
    */
-  private int takeRoom(int wanted) throws IOException {
+  private int takeSendCredit(int wanted) throws IOException {
     lock.lock();
     try {
-      await(() -> room > 0 || outputEnded || end != null, Duration.ZERO);
-      if (room <= 0 || outputEnded || end != null) {
+      await(() -> sendCredit > 0 || outputEnded || end != null, Duration.ZERO);
+      if (sendCredit <= 0 || outputEnded || end != null) {
         throw broken("Broken pipe");
       }
-      int count = (int) Math.min(Math.min(wanted, CHUNK), room);
-      room -= count;
+      int count = (int) Math.min(Math.min(wanted, CHUNK), sendCredit);
+      sendCredit -= count;
       return count;
     } finally {
       lock.unlock();
@@ -264,7 +264,7 @@ final class TaskSocket extends SocketImpl {
       public void write(byte[] bytes, int offset, int length) throws IOException {
         Objects.checkFromIndexSize(offset, length, bytes.length);
         for (int at = offset; at < offset + length; ) {
-          int count = takeRoom(offset + length - at);
+          int count = takeSendCredit(offset + length - at);
           stream.send(new ToTask.Input(Arrays.copyOfRange(bytes, at, at + count)));
           at += count;
         }

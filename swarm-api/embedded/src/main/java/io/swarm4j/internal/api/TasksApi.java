@@ -90,7 +90,7 @@ public record TasksApi(Host host) implements Tasks {
     View view = host.view();
     Task found = Lookup.task(view, task);
     ExecSpec admitted =
-        host.chain().hasLinks() ? host.join(host.chain().command(view, found, spec)) : spec;
+        host.chain().hasHooks() ? host.join(host.chain().command(view, found, spec)) : spec;
     return host.taskAccess().console().exec(view, found, admitted, streams);
   }
 

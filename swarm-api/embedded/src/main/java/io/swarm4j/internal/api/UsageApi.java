@@ -71,7 +71,7 @@ public record UsageApi(Host host) {
                 done -> {
                   View view = host.known();
                   UsageRequest.Sum sum = query.apply(view);
-                  requireLeaderKnows(view, "usage");
+                  requireLeaderSupports(view, "usage");
                   return send(sum);
                 }));
   }
@@ -81,7 +81,7 @@ public record UsageApi(Host host) {
    * a leader does not know the request, and would react to it by aborting all streams of this
    * manager.
    */
-  static void requireLeaderKnows(View view, String what) {
+  static void requireLeaderSupports(View view, String what) {
     View whole = Confinement.whole(view);
     if (whole.cluster().featureLevel() >= LEVEL) {
       return;

@@ -53,7 +53,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   abstract List<T> all(State state);
 
   /** Creates the object for the given version of a secret or config, without storing it. */
-  abstract T make(S spec, int version, Ids ids);
+  abstract T newVersion(S spec, int version, Ids ids);
 
   /**
    * Returns the spec with the namespace label of {@code stack}, so that a new version belongs to
@@ -112,7 +112,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
    */
   @SuppressWarnings("unchecked") // withMeta returns the receiver's type.
   private T put(Transaction tx, S spec, @Nullable T last, Ids ids) {
-    T made = make(spec, last == null ? 1 : last.which().version() + 1, ids);
+    T made = newVersion(spec, last == null ? 1 : last.which().version() + 1, ids);
     SpecValidator.payload(made);
     return tx.put(
         last == null ? made : (T) made.withMeta(made.meta().ownedBy(last.meta().owner())));

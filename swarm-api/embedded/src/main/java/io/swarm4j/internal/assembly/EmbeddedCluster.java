@@ -94,13 +94,13 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
    * The additional time that closing waits for tasks to exit after their grace period has expired
    * and they are killed.
    */
-  private static final Duration LAST_STEPS = Duration.ofSeconds(2);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
   /** The maximum time that closing waits for the final resource usage of tasks to be stored. */
-  private static final Duration LAST_SAMPLE = Duration.ofSeconds(3);
+  private static final Duration USAGE_CHECKPOINT_TIMEOUT = Duration.ofSeconds(3);
 
   /** The maximum time that a request waits for a leader to be elected. */
-  private static final Duration LEADERLESS = Duration.ofSeconds(10);
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
 
   /** The maximum time for which the sockets of a halted node stay open without responding. */
   private static final Duration MAX_SILENCE = Duration.ofHours(1);
@@ -221,7 +221,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
             tx -> {
               assignRoles(tx);
               Cluster fresh = new Cluster(ids().cluster(), Meta.NEW, options.cluster());
-              return addresses.bootstrap(tx, ids(), ClusterApi.locked(fresh, false));
+              return addresses.bootstrap(tx, ids(), ClusterApi.syncUnlockKey(fresh, false));
             }));
     BackendRelays relays =
         faults != null && addresses.isLeased() ? faults.relay(addresses.ports()) : null;
@@ -410,7 +410,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
               + Sentences.span(options.startTimeout())
               + ": "
               + localNodes.keySet().stream()
-                  .map(this::whatDelays)
+                  .map(this::notReadyReason)
                   .filter(text -> !text.isEmpty())
                   .collect(Collectors.joining(", ")));
     }
@@ -420,7 +420,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
    * Returns the reason why a node is not ready, for an error message, or an empty string if the
    * node is ready.
    */
-  private String whatDelays(NodeId id) {
+  private String notReadyReason(NodeId id) {
     Node node = view().node(id);
     if (node == null) {
       return "node " + id + " has not joined";
@@ -448,7 +448,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
     host.watches().untilClosed(led);
-    awaitLeader(led, MonotonicTime.now(options.time()).plus(LEADERLESS));
+    awaitLeader(led, MonotonicTime.now(options.time()).plus(LEADER_TIMEOUT));
     return led.thenCompose(done -> context.submitTo(manager().control(), request));
   }
 
@@ -574,7 +574,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       Closeables.quietly(faults::prepareToClose);
     }
     if (options.dataDirectory() != null) {
-      Closeables.quietly(() -> host.waiting().join(new UsageApi(host).checkpoint(), LAST_SAMPLE));
+      Closeables.quietly(
+          () -> host.waiting().join(new UsageApi(host).checkpoint(), USAGE_CHECKPOINT_TIMEOUT));
     }
     // Deletes the marker file whose presence at the next start would indicate a crash. This must
     // happen while the managers still hold the lock on the data directory.
@@ -585,7 +586,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
             .map(node -> node.agent.retire(limit).toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     Closeables.quietly(
-        () -> host.waiting().join(CompletableFuture.allOf(ends), limit.plus(LAST_STEPS)));
+        () -> host.waiting().join(CompletableFuture.allOf(ends), limit.plus(KILL_TIMEOUT)));
     localNodes.values().forEach(node -> Closeables.quietly(node.agent));
     localNodes.clear();
     haltedNodes.values().forEach(HaltedNode::close);

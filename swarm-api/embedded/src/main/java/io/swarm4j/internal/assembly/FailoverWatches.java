@@ -38,7 +38,7 @@ final class FailoverWatches {
     private final Executor executor;
     private final ChangeFeed.Listener listener;
     private long seen;
-    private AutoCloseable present = () -> {};
+    private AutoCloseable subscription = () -> {};
 
     Watch(long after, Predicate<Change> filter, Executor executor, ChangeFeed.Listener listener) {
       this.seen = after;
@@ -48,9 +48,9 @@ final class FailoverWatches {
     }
 
     private void follow(ChangeFeed feed) {
-      Closeables.quietly(present);
+      Closeables.quietly(subscription);
       try {
-        present = feed.watch(seen, change -> true, executor, this);
+        subscription = feed.watch(seen, change -> true, executor, this);
       } catch (ConflictException tooOld) {
         executor.execute(() -> lost(seen));
       }
@@ -74,7 +74,7 @@ final class FailoverWatches {
     @Override
     public void close() {
       watches.remove(this);
-      Closeables.quietly(present);
+      Closeables.quietly(subscription);
     }
   }
 }

@@ -80,7 +80,7 @@ public record Convergences(
     if (service.spec().mode().isJob()) {
       return judgeJob(service).outcome();
     }
-    return isOnItsWay(service) ? null : judge(service, Tally.of(view, service, steady)).outcome();
+    return isInProgress(service) ? null : judge(service, Tally.of(view, service, steady)).outcome();
   }
 
   /**
@@ -88,7 +88,7 @@ public record Convergences(
    * service cannot converge just because time passes, but only after the state has changed. This
    * check runs on every change, so it avoids counting the running tasks.
    */
-  private boolean isOnItsWay(Service service) {
+  private boolean isInProgress(Service service) {
     UpdateStatus update = service.updateStatus();
     if (update == null || update.state() == UpdateStatus.State.COMPLETED) {
       return Tally.isChanging(view, service);
@@ -108,7 +108,7 @@ public record Convergences(
     if (service == null
         || service.isRemoved()
         || service.spec().mode().isJob()
-        || isOnItsWay(service)) {
+        || isInProgress(service)) {
       return Instant.MAX;
     }
     if (service.hold() != null) {

@@ -48,7 +48,8 @@ public final class LeavingTasks {
   /** Returns whether a node has no tasks left, or no longer exists. */
   public static boolean isEmpty(View view, NodeId id) {
     Node node = view.node(id);
-    return node == null || view.tasksOn(id).stream().noneMatch(task -> isThere(view, node, task));
+    return node == null
+        || view.tasksOn(id).stream().noneMatch(task -> occupiesNode(view, node, task));
   }
 
   /**
@@ -56,7 +57,7 @@ public final class LeavingTasks {
    * nor do the placeholder tasks of standalone containers. A task that was told to stop does not
    * count if its node is unreachable and cannot confirm the stop.
    */
-  private static boolean isThere(View view, Node node, Task task) {
+  private static boolean occupiesNode(View view, Node node, Task task) {
     return !task.state().isBefore(TaskState.ASSIGNED)
         && !task.state().isTerminal()
         && (task.isDesiredAlive() || node.status().state() == NodeState.READY)
@@ -79,7 +80,7 @@ public final class LeavingTasks {
 
   private boolean mustLeave(Node node, Task task) {
     Service service = view.service(task.serviceId());
-    if (service == null || !isThere(view, node, task)) {
+    if (service == null || !occupiesNode(view, node, task)) {
       return false;
     } else if (!task.isDesiredAlive() || node.spec().availability() == Availability.DRAIN) {
       return true;
@@ -108,8 +109,8 @@ public final class LeavingTasks {
     Service service = Objects.requireNonNull(view.service(task.serviceId()), "it was there");
     Task next = successor(task);
     if (next == null) {
-      return leaving(task, Stage.WAITING, "", beforeItsMove(service, task));
-    } else if (TaskWaits.isForQuota(next)) {
+      return leaving(task, Stage.WAITING, "", reasonForNoSuccessor(service, task));
+    } else if (TaskWaits.isWaitingForQuota(next)) {
       return leaving(task, Stage.WAITING, "", next.status().err());
     } else if (next.status().reason() instanceof Reason.NoSuitableNode) {
       // Explains why no node accepts the replacement task, but only if that task may run on any
@@ -159,7 +160,7 @@ public final class LeavingTasks {
    * Returns a message that explains why no replacement has been created yet for a task that must
    * move off its node.
    */
-  private String beforeItsMove(Service service, Task task) {
+  private String reasonForNoSuccessor(Service service, Task task) {
     Task failed =
         latest(
             task, other -> TaskEnds.isOwnFailure(other) && other.generation() > task.generation());

@@ -93,7 +93,7 @@ public final class ServiceProblems {
         failed = task;
       }
     }
-    proven = proven && !Tally.provenAt(view, service, tasks, steady).isAfter(now);
+    proven = proven && !Tally.stableAt(view, service, tasks, steady).isAfter(now);
     if (failed != null && !proven) {
       TaskStatus shown = TaskErrors.forExplanation(view, failed);
       add(failed.withStatus(shown), WaitReasons.error(shown) + checkOutput(failed));

@@ -38,7 +38,7 @@ public record Tally(
    * The default time for which a task must stay up before it is counted as running. The time is
    * long enough for a program that crashes on startup to exit, even on a busy machine.
    */
-  public static final Duration MOMENT = Duration.ofMillis(300);
+  public static final Duration DEFAULT_STEADY_TIME = Duration.ofMillis(300);
 
   /** A task that ran at least this long before it exited is not considered part of a crash loop. */
   private static final Duration LONG_LIFE = Duration.ofMinutes(5);
@@ -102,7 +102,7 @@ public record Tally(
       tasks.sort(OLDEST_FIRST);
       Task newest = tasks.get(tasks.size() - 1);
       if (newest.isDesiredAlive()) {
-        proven = latest(proven, provenAt(view, service, tasks, steady));
+        proven = latest(proven, stableAt(view, service, tasks, steady));
       } else if (newest.desiredState() == TaskState.SHUTDOWN
           && endedByItself(newest)
           && isWanted(view, service, slot)) {
@@ -128,7 +128,7 @@ public record Tally(
    *
    * @param slot the tasks of the slot, oldest first
    */
-  static Instant provenAt(View view, Service service, List<Task> slot, Duration steady) {
+  static Instant stableAt(View view, Service service, List<Task> slot, Duration steady) {
     int newest = slot.size() - 1;
     if (steady.isZero() || !hasCrashed(view, service, slot, newest - 1)) {
       return Instant.MIN;
@@ -156,7 +156,7 @@ public record Tally(
     List<Task> slot = view.tasksIn(service.id(), key);
     slot.sort(OLDEST_FIRST);
     return hasCrashed(view, service, slot, slot.size() - 3)
-        && provenAt(view, service, slot, MOMENT).isAfter(now);
+        && stableAt(view, service, slot, DEFAULT_STEADY_TIME).isAfter(now);
   }
 
   /**
@@ -179,14 +179,14 @@ public record Tally(
    * Returns the time at which a running task will have run long enough to count as stable.
    *
    * <p>If the task's node has reconnected since the task was last updated, the task's status may be
-   * stale. The result is then {@link #MOMENT} after the reconnection, which gives the node time to
-   * confirm or correct the status.
+   * stale. The result is then {@link #DEFAULT_STEADY_TIME} after the reconnection, which gives the
+   * node time to confirm or correct the status.
    */
   private static Instant steadyAt(View view, Task task, Duration steady) {
     Instant heard = task.meta().updatedAt();
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     return node != null && node.status().since().isAfter(heard)
-        ? node.status().since().plus(MOMENT)
+        ? node.status().since().plus(DEFAULT_STEADY_TIME)
         : heard.plus(steady);
   }
 

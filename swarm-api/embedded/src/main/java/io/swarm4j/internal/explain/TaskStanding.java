@@ -54,7 +54,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
     return new Account(
         view.nameOf(task),
         wanted(task),
-        present(task, node),
+        actualState(task, node),
         doing(task, node, waits),
         task.status().at(),
         problems.stream().toList());
@@ -69,7 +69,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
     };
   }
 
-  private static String present(Task task, @Nullable Node node) {
+  private static String actualState(Task task, @Nullable Node node) {
     if (node == null || task.state().isTerminal() || node.status().state() == NodeState.READY) {
       return state(task, node);
     }
@@ -108,7 +108,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
       return start;
     } else if (task.status().reason() instanceof Reason.NoSuitableNode) {
       return "it starts as soon as a node can run it";
-    } else if (TaskWaits.isForQuota(task)) {
+    } else if (TaskWaits.isWaitingForQuota(task)) {
       return "it starts as soon as the quota has room for it";
     } else if (node == null) {
       return "the swarm is looking for a node";

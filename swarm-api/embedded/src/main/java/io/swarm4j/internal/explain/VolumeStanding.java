@@ -79,7 +79,7 @@ public final class VolumeStanding {
   }
 
   private static boolean isHeldByData(View view, Task task) {
-    return task.slot() instanceof SlotKey.Numbered && VolumeHomes.onlyHome(view, task) != null;
+    return task.slot() instanceof SlotKey.Numbered && VolumeHomes.requiredHome(view, task) != null;
   }
 
   /**
@@ -98,7 +98,7 @@ public final class VolumeStanding {
    * one that holds its volume data.
    */
   static List<Problem> awayFromData(View view, Service service) {
-    if (!VolumeHomes.isKept(service.spec())) {
+    if (!VolumeHomes.hasLocalData(service.spec())) {
       return List.of();
     }
     return view.tasksOf(service.id()).stream()

@@ -49,8 +49,8 @@ final class Coverage {
    * Returns the reason why one task's traffic cannot be intercepted, or an empty optional if there
    * is no such task.
    */
-  Optional<String> gap(List<Rule> rules) {
-    return tasks.live().stream().flatMap(task -> gap(rules, task).stream()).findFirst();
+  Optional<String> findBypass(List<Rule> rules) {
+    return tasks.live().stream().flatMap(task -> findBypass(rules, task).stream()).findFirst();
   }
 
   /**
@@ -58,7 +58,7 @@ final class Coverage {
    * optional if they would. A fault affects only the traffic that passes through a relay. A task
    * that has not started is not checked, because it has had no chance to request relays.
    */
-  Optional<String> gap(List<Rule> rules, LocalTask task) {
+  Optional<String> findBypass(List<Rule> rules, LocalTask task) {
     View view = views.get();
     Task known = view.task(task.id());
     if (known == null || known.status().container() == null || task.addresses().isEmpty()) {
@@ -133,7 +133,9 @@ final class Coverage {
               // matches the task and does not match every node.
               peersOf(service.qualifiedName())
                   .filter(
-                      backend -> !nodes(view).allMatch(node -> agree(rules, task, node, backend)))
+                      backend ->
+                          !nodes(view)
+                              .allMatch(node -> rulesAlsoApplyToNode(rules, task, node, backend)))
                   .forEach(backend -> callable.putIfAbsent(backend, reason));
             }
           }
@@ -154,7 +156,8 @@ final class Coverage {
    * traffic between {@code task} and {@code backend} must also match the traffic between {@code
    * node} and {@code backend}, in the same direction.
    */
-  private static boolean agree(List<Rule> rules, Peer task, Peer node, Peer backend) {
+  private static boolean rulesAlsoApplyToNode(
+      List<Rule> rules, Peer task, Peer node, Peer backend) {
     return rules.stream()
         .allMatch(
             rule ->

@@ -116,8 +116,8 @@ final class DatagramRelay implements RelayLoop.Relay {
     private final InetSocketAddress target;
     private final DatagramChannel socket;
     private final InetSocketAddress calling;
-    private final Direction out = new Direction(loop, rules, false);
-    private final Direction back = new Direction(loop, rules, false);
+    private final TransitBuffer out = new TransitBuffer(loop, rules, false);
+    private final TransitBuffer back = new TransitBuffer(loop, rules, false);
     private Instant active = loop.now();
 
     Flow(SocketAddress sender, Route route, InetSocketAddress target) throws IOException {
@@ -128,7 +128,7 @@ final class DatagramRelay implements RelayLoop.Relay {
       this.calling = (InetSocketAddress) socket.getLocalAddress();
     }
 
-    void offer(Direction direction, Peer from, Peer to, ByteBuffer datagram) {
+    void offer(TransitBuffer direction, Peer from, Peer to, ByteBuffer datagram) {
       active = loop.now();
       if (rules.passes(from, to) && !direction.isFull()) {
         direction.add(datagram);
@@ -149,7 +149,7 @@ final class DatagramRelay implements RelayLoop.Relay {
     }
 
     private void deliver(
-        Direction direction, Peer from, Peer to, DatagramChannel via, SocketAddress receiver)
+        TransitBuffer direction, Peer from, Peer to, DatagramChannel via, SocketAddress receiver)
         throws IOException {
       if (!rules.passes(from, to)) {
         direction.clear();

@@ -55,7 +55,7 @@ public final class FaultInjection implements AutoCloseable {
         new FaultsApi(
             new Waiting(time),
             views,
-            new Settling(rules, tasks, power, this.managers),
+            new FaultEffectWaiter(rules, tasks, power, this.managers),
             () -> relays != null);
     rules.watch(this::enforce);
   }
@@ -103,7 +103,7 @@ public final class FaultInjection implements AutoCloseable {
   public boolean carries(String from, String to) {
     Duration roundTrip = rules.roundTrip(from, to);
     if (roundTrip.isZero()) {
-      return rules.talk(from, to);
+      return rules.canCommunicate(from, to);
     }
     CountDownLatch over = new CountDownLatch(1);
     // Ends the wait early whenever the injected faults change, because the latency fault may have
@@ -113,7 +113,7 @@ public final class FaultInjection implements AutoCloseable {
     loop.schedule(roundTrip, early);
     try {
       over.await();
-      return rules.talk(from, to);
+      return rules.canCommunicate(from, to);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       return false;
@@ -132,7 +132,7 @@ public final class FaultInjection implements AutoCloseable {
 
   /** Returns whether the injected faults allow the node and the manager to exchange messages. */
   public boolean reaches(String node, String manager) {
-    return rules.talk(node, manager);
+    return rules.canCommunicate(node, manager);
   }
 
   /**
@@ -160,7 +160,7 @@ public final class FaultInjection implements AutoCloseable {
    * @param halt stops the agent
    */
   public void killAgent(Runtime observed, Runnable halt) {
-    ((ObservedRuntime) observed).outlive(halt);
+    ((ObservedRuntime) observed).haltAgentOnly(halt);
   }
 
   /**
@@ -183,7 +183,7 @@ public final class FaultInjection implements AutoCloseable {
    */
   public NameResolver names(NameResolver names) {
     TaskRelays present = relays;
-    return present == null ? names : present.behind(names);
+    return present == null ? names : present.wrapResolver(names);
   }
 
   /**

@@ -48,14 +48,18 @@ final class FaultsApi implements Faults {
   private final LocalTasks tasks;
   private final NodePower power;
   private final Coverage coverage;
-  private final Settling settling;
+  private final FaultEffectWaiter settling;
   private final TaskSignals signals;
-  private final List<InForce> inForce = new CopyOnWriteArrayList<>();
+  private final List<ActiveFault> activeFaults = new CopyOnWriteArrayList<>();
   private final List<Event> timeline = new CopyOnWriteArrayList<>();
   private final List<String> warnings = new CopyOnWriteArrayList<>();
   private boolean closed;
 
-  FaultsApi(Waiting waiting, Supplier<View> views, Settling settling, BooleanSupplier hasRelays) {
+  FaultsApi(
+      Waiting waiting,
+      Supplier<View> views,
+      FaultEffectWaiter settling,
+      BooleanSupplier hasRelays) {
     this.waiting = waiting;
     this.views = views;
     this.settling = settling;
@@ -64,24 +68,24 @@ final class FaultsApi implements Faults {
     this.power = settling.power();
     this.coverage = new Coverage(views, tasks, hasRelays);
     this.signals = new TaskSignals(waiting);
-    tasks.onEnd(task -> inForce.forEach(fault -> fault.noteIfMissed(task)));
+    tasks.onEnd(task -> activeFaults.forEach(fault -> fault.noteIfMissed(task)));
   }
 
-  private Side side(String name) {
+  private FaultTarget side(String name) {
     Check.of("Faults").present(name, "name").orThrow();
-    return Side.named(views.get(), name);
+    return FaultTarget.named(views.get(), name);
   }
 
-  private Side side(String name, Side.Kind kind, String accepted) {
-    Side side = side(name);
+  private FaultTarget side(String name, FaultTarget.Kind kind, String accepted) {
+    FaultTarget side = side(name);
     Check.of("Faults").that(side.kind() == kind, "name", name, accepted).orThrow();
     return side;
   }
 
   @Override
   public Active partition(List<String> some, List<String> others) {
-    List<Side> one = some.stream().map(this::side).toList();
-    List<Side> other = others.stream().map(this::side).toList();
+    List<FaultTarget> one = some.stream().map(this::side).toList();
+    List<FaultTarget> other = others.stream().map(this::side).toList();
     Check.of("Faults.partition")
         .that(!one.isEmpty(), "some", some, "at least one name")
         .that(!other.isEmpty(), "others", others, "at least one name")
@@ -97,7 +101,7 @@ final class FaultsApi implements Faults {
         bothWays(anyOf(one), anyOf(other), Effect.SILENCE, 0));
   }
 
-  private static Predicate<Peer> anyOf(List<Side> sides) {
+  private static Predicate<Peer> anyOf(List<FaultTarget> sides) {
     return peer -> sides.stream().anyMatch(side -> side.test(peer));
   }
 
@@ -120,31 +124,32 @@ final class FaultsApi implements Faults {
 
   @Override
   public Active isolation(String name) {
-    Side side = side(name);
+    FaultTarget side = side(name);
     return onNetwork(
         List.of(side), "isolation of " + side, bothWays(side, side.negate(), Effect.SILENCE, 0));
   }
 
   @Override
   public Active cut(String from, String to) {
-    Side source = side(from);
-    Side target = side(to);
+    FaultTarget source = side(from);
+    FaultTarget target = side(to);
     return oneWay(List.of(source, target), "cut from " + source + " to " + target, source, target);
   }
 
   @Override
   public Active muteness(String name) {
-    Side side = side(name);
+    FaultTarget side = side(name);
     return oneWay(List.of(side), "muteness of " + side, side, side.negate());
   }
 
   @Override
   public Active deafness(String name) {
-    Side side = side(name);
+    FaultTarget side = side(name);
     return oneWay(List.of(side), "deafness of " + side, side.negate(), side);
   }
 
-  private Active oneWay(List<Side> named, String text, Predicate<Peer> from, Predicate<Peer> to) {
+  private Active oneWay(
+      List<FaultTarget> named, String text, Predicate<Peer> from, Predicate<Peer> to) {
     return onNetwork(named, text, List.of(Rule.silence(direction(from, to))));
   }
 
@@ -153,10 +158,10 @@ final class FaultsApi implements Faults {
     return new Between(side(one), side(other));
   }
 
-  private synchronized Active onNetwork(List<Side> named, String text, List<Rule> added) {
+  private synchronized Active onNetwork(List<FaultTarget> named, String text, List<Rule> added) {
     requireOpen();
     if (named.size() <= 2
-        && named.stream().anyMatch(side -> side.kind() == Side.Kind.APPLICATION)
+        && named.stream().anyMatch(side -> side.kind() == FaultTarget.Kind.APPLICATION)
         && !coverage.reachesApplication(added)) {
       throw new ConflictException(
           text
@@ -164,12 +169,12 @@ final class FaultsApi implements Faults {
               + " published ports, so publish a port of the other side");
     }
     coverage
-        .gap(added)
+        .findBypass(added)
         .ifPresent(
             why -> {
               throw new ConflictException(text + " is refused, because it " + why);
             });
-    InForce fault = new InForce(text, added, Target.NETWORK, null, () -> {});
+    ActiveFault fault = new ActiveFault(text, added, Target.NETWORK, null, () -> {});
     rules.add(added);
     return fault.begun();
   }
@@ -177,17 +182,17 @@ final class FaultsApi implements Faults {
   @Override
   public synchronized Active freeze(String name) {
     requireOpen();
-    Side side = side(name);
+    FaultTarget side = side(name);
     String text = "freeze of " + side;
     List<LocalTask> frozen = started(side, text);
     signals.freeze(text, frozen);
     List<Rule> added = new ArrayList<>();
-    if (side.kind() == Side.Kind.NODE) {
+    if (side.kind() == FaultTarget.Kind.NODE) {
       added.add(withoutAgent(side));
       added.addAll(bothWays(side, side.negate(), Effect.SILENCE, 0));
     }
     rules.add(added);
-    return new InForce(text, added, Target.PROCESSES, null, () -> signals.thaw(frozen)).begun();
+    return new ActiveFault(text, added, Target.PROCESSES, null, () -> signals.thaw(frozen)).begun();
   }
 
   /**
@@ -195,8 +200,8 @@ final class FaultsApi implements Faults {
    *
    * @throws ConflictException if a service or slot has no started task; a node may have none
    */
-  private List<LocalTask> started(Side side, String fault) {
-    if (side.kind() == Side.Kind.APPLICATION) {
+  private List<LocalTask> started(FaultTarget side, String fault) {
+    if (side.kind() == FaultTarget.Kind.APPLICATION) {
       throw new ConflictException(
           fault + " is refused, because only network faults reach the application");
     }
@@ -208,7 +213,7 @@ final class FaultsApi implements Faults {
         found.add(task);
       }
     }
-    if (found.isEmpty() && side.kind() != Side.Kind.NODE) {
+    if (found.isEmpty() && side.kind() != FaultTarget.Kind.NODE) {
       throw new ConflictException(
           fault + " is refused, because " + side + " has no running task; await the service first");
     }
@@ -220,7 +225,7 @@ final class FaultsApi implements Faults {
    * block traffic from or to tasks, because the node's load balancer runs independently of the
    * agent.
    */
-  private static Rule withoutAgent(Side node) {
+  private static Rule withoutAgent(FaultTarget node) {
     return Rule.silence(
         (from, to) -> !from.isTask() && !to.isTask() && (node.test(from) || node.test(to)));
   }
@@ -228,14 +233,14 @@ final class FaultsApi implements Faults {
   @Override
   public synchronized Active kill(String name) {
     requireOpen();
-    Side side = side(name);
+    FaultTarget side = side(name);
     String text = "kill of " + side;
-    if (side.kind() == Side.Kind.NODE) {
+    if (side.kind() == FaultTarget.Kind.NODE) {
       return stopNode(text, side, withoutAgent(side), power::killAgent);
     }
     List<LocalTask> victims = started(side, text);
     signals.kill(text, victims);
-    note(text);
+    recordEvent(text);
     victims.forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
     return () -> {};
   }
@@ -243,9 +248,9 @@ final class FaultsApi implements Faults {
   @Override
   public synchronized void loseDisk(String name) {
     requireOpen();
-    Side side = side(name);
+    FaultTarget side = side(name);
     Check.of("Faults.loseDisk")
-        .that(side.kind() != Side.Kind.NODE, "name", name, "a service or a slot")
+        .that(side.kind() != FaultTarget.Kind.NODE, "name", name, "a service or a slot")
         .orThrow();
     String text = "disk loss of " + side;
     List<LocalTask> victims = started(side, text);
@@ -268,14 +273,15 @@ final class FaultsApi implements Faults {
       disks.forEach(disk -> disk.accept(false));
       throw refused;
     }
-    note(text);
+    recordEvent(text);
     victims.forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
   }
 
   @Override
   public synchronized Active powerOff(String node) {
     requireOpen();
-    Side side = side(node, Side.Kind.NODE, "the name of a node; to stop tasks, use kill");
+    FaultTarget side =
+        side(node, FaultTarget.Kind.NODE, "the name of a node; to stop tasks, use kill");
     Rule dark = Rule.silence((from, to) -> side.test(from) || side.test(to));
     return stopNode("power-off of " + side, side, dark, power::powerOff);
   }
@@ -284,7 +290,7 @@ final class FaultsApi implements Faults {
    * Stops a node and returns the active fault. The node's traffic is blocked first, so that its
    * peers see silence, as after a crash, instead of closed connections.
    */
-  private Active stopNode(String text, Side node, Rule silence, Predicate<String> stop) {
+  private Active stopNode(String text, FaultTarget node, Rule silence, Predicate<String> stop) {
     List<Rule> added = List.of(silence);
     rules.add(added);
     boolean stopped = false;
@@ -299,19 +305,20 @@ final class FaultsApi implements Faults {
       throw new ConflictException(
           text + " is refused, because the node is not running; start it with powerOn");
     }
-    return new InForce(text, added, Target.PROCESSES, node, () -> {}).begun();
+    return new ActiveFault(text, added, Target.PROCESSES, node, () -> {}).begun();
   }
 
   @Override
   public synchronized void powerOn(String node) {
     requireOpen();
-    Side side = side(node, Side.Kind.NODE, "the name of a node");
-    List<InForce> stops = inForce.stream().filter(fault -> side.equals(fault.stopped)).toList();
-    stops.forEach(InForce::close);
+    FaultTarget side = side(node, FaultTarget.Kind.NODE, "the name of a node");
+    List<ActiveFault> stops =
+        activeFaults.stream().filter(fault -> side.equals(fault.stopped)).toList();
+    stops.forEach(ActiveFault::close);
     restart(side);
   }
 
-  private void restart(Side node) {
+  private void restart(FaultTarget node) {
     if (!power.hasAgent(node.name())) {
       power.powerOn(node.name());
       settling.awaitNodes(node.name()::equals);
@@ -323,7 +330,7 @@ final class FaultsApi implements Faults {
     return views.get().nodes().stream()
         .filter(node -> node.manager() != null && node.manager().leader())
         .map(Node::hostname)
-        .filter(leader -> rules.talk(leader, leader))
+        .filter(leader -> rules.canCommunicate(leader, leader))
         .findFirst()
         .map(leader -> powerOff("node:" + leader))
         .orElseThrow(() -> new UnavailableException("no manager leads the swarm at the moment"));
@@ -331,15 +338,15 @@ final class FaultsApi implements Faults {
 
   @Override
   public void serverOnly(String service) {
-    coverage.serverOnly(side(service, Side.Kind.SERVICE, "the name of a service").name());
+    coverage.serverOnly(side(service, FaultTarget.Kind.SERVICE, "the name of a service").name());
   }
 
   @Override
   public synchronized void heal() {
-    List<InForce> faults = new ArrayList<>(inForce);
+    List<ActiveFault> faults = new ArrayList<>(activeFaults);
     Collections.reverse(faults);
     RuntimeException first = null;
-    for (InForce fault : faults) {
+    for (ActiveFault fault : faults) {
       try {
         fault.close();
       } catch (RuntimeException failure) {
@@ -364,7 +371,7 @@ final class FaultsApi implements Faults {
     return List.copyOf(warnings);
   }
 
-  private void note(String text) {
+  private void recordEvent(String text) {
     LOG.info("fault: {}", text);
     timeline.add(new Event(waiting.time().now(), text));
   }
@@ -381,13 +388,13 @@ final class FaultsApi implements Faults {
    */
   synchronized void close() {
     closed = true;
-    for (InForce fault : inForce) {
+    for (ActiveFault fault : activeFaults) {
       if (fault.stopped == null) {
         rules.remove(fault.added);
         fault.undo.run();
       }
     }
-    inForce.clear();
+    activeFaults.clear();
   }
 
   private enum Target {
@@ -395,11 +402,11 @@ final class FaultsApi implements Faults {
     PROCESSES
   }
 
-  private final class InForce implements Active {
+  private final class ActiveFault implements Active {
     private final String text;
     private final List<Rule> added;
     private final Target target;
-    private final @Nullable Side stopped;
+    private final @Nullable FaultTarget stopped;
     private final Runnable undo;
     private volatile @Nullable String missed;
 
@@ -409,7 +416,12 @@ final class FaultsApi implements Faults {
      * @param stopped the node to restart when the fault ends, or null if the fault did not stop a
      *     node
      */
-    InForce(String text, List<Rule> added, Target target, @Nullable Side stopped, Runnable undo) {
+    ActiveFault(
+        String text,
+        List<Rule> added,
+        Target target,
+        @Nullable FaultTarget stopped,
+        Runnable undo) {
       this.text = text;
       this.added = added;
       this.target = target;
@@ -417,9 +429,9 @@ final class FaultsApi implements Faults {
       this.undo = undo;
     }
 
-    InForce begun() {
-      inForce.add(this);
-      note("begins: " + text);
+    ActiveFault begun() {
+      activeFaults.add(this);
+      recordEvent("begins: " + text);
       return this;
     }
 
@@ -441,22 +453,23 @@ final class FaultsApi implements Faults {
 
     void noteIfMissed(LocalTask task) {
       if (target == Target.NETWORK) {
-        coverage.gap(added, task).ifPresent(why -> missed = why);
+        coverage.findBypass(added, task).ifPresent(why -> missed = why);
       }
     }
 
     @Override
     public void close() {
       synchronized (FaultsApi.this) {
-        if (!inForce.remove(this)) {
+        if (!activeFaults.remove(this)) {
           return;
         }
         tasks.live().forEach(this::noteIfMissed);
         rules.remove(added);
         undo.run();
-        note("ends: " + text);
+        recordEvent("ends: " + text);
         warnIfWithoutEffect();
-        if (stopped != null && inForce.stream().noneMatch(other -> stopped.equals(other.stopped))) {
+        if (stopped != null
+            && activeFaults.stream().noneMatch(other -> stopped.equals(other.stopped))) {
           restart(stopped);
         }
       }
@@ -472,10 +485,10 @@ final class FaultsApi implements Faults {
   }
 
   private final class Between implements Link {
-    private final Side one;
-    private final Side other;
+    private final FaultTarget one;
+    private final FaultTarget other;
 
-    Between(Side one, Side other) {
+    Between(FaultTarget one, FaultTarget other) {
       this.one = one;
       this.other = other;
     }

@@ -42,7 +42,7 @@ final class ObservedRuntime implements Runtime {
    * Runs {@code halt} to stop the node's agent, but keeps the runtime and its tasks running. The
    * agent can then recover the tasks when it is restarted.
    */
-  void outlive(Runnable halt) {
+  void haltAgentOnly(Runnable halt) {
     staysOpen = true;
     orphaned = true;
     try {

@@ -63,7 +63,7 @@ final class QuorumLogs {
     return List.copyOf(group.members);
   }
 
-  private boolean isLed() {
+  private boolean hasLeaderWithQuorum() {
     return leader != null && rules.hasQuorum(leader.name, names);
   }
 
@@ -75,7 +75,7 @@ final class QuorumLogs {
   private synchronized void advance() {
     commit.cancel();
     MemberLog leading = leader;
-    if (leading == null || !isLed()) {
+    if (leading == null || !hasLeaderWithQuorum()) {
       if (election == null) {
         election = loop.schedule(ELECTION_TIMEOUT, this::elect);
       }
@@ -103,7 +103,7 @@ final class QuorumLogs {
   private Duration roundTripToMajority(String from) {
     List<Duration> times =
         names.stream()
-            .filter(name -> rules.talk(from, name))
+            .filter(name -> rules.canCommunicate(from, name))
             .map(name -> rules.roundTrip(from, name))
             .sorted()
             .toList();
@@ -117,7 +117,7 @@ final class QuorumLogs {
 
   private void catchUp(MemberLog leading) {
     for (MemberLog member : members) {
-      if (member == leading || rules.talk(leading.name, member.name)) {
+      if (member == leading || rules.canCommunicate(leading.name, member.name)) {
         member.catchUp();
       }
     }
@@ -125,7 +125,7 @@ final class QuorumLogs {
 
   private synchronized void elect() {
     election = null;
-    if (isLed()) {
+    if (hasLeaderWithQuorum()) {
       return;
     }
     depose();
@@ -139,14 +139,14 @@ final class QuorumLogs {
     long begun = ++term;
     leader = successor;
     append(successor, replica -> replica.termBegan(begun));
-    successor.tell(replica -> replica.leadershipGained(begun));
+    successor.notifyReplica(replica -> replica.leadershipGained(begun));
   }
 
   private void depose() {
     MemberLog former = leader;
     leader = null;
     if (former != null) {
-      former.tell(Log.Replica::leadershipLost);
+      former.notifyReplica(Log.Replica::leadershipLost);
     }
     while (!proposals.isEmpty()) {
       proposals
@@ -168,7 +168,7 @@ final class QuorumLogs {
       this.name = name;
     }
 
-    void tell(Consumer<Replica> news) {
+    void notifyReplica(Consumer<Replica> news) {
       if (replica != null) {
         news.accept(replica);
       }
@@ -176,7 +176,7 @@ final class QuorumLogs {
 
     void catchUp() {
       while (replica != null && !backlog.isEmpty()) {
-        tell(backlog.remove());
+        notifyReplica(backlog.remove());
       }
     }
 
@@ -210,7 +210,10 @@ final class QuorumLogs {
     public List<? extends Member> members() {
       synchronized (QuorumLogs.this) {
         return members.stream()
-            .map(other -> new Standing(other.name, other == leader, rules.talk(name, other.name)))
+            .map(
+                other ->
+                    new Standing(
+                        other.name, other == leader, rules.canCommunicate(name, other.name)))
             .toList();
       }
     }

@@ -108,7 +108,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
    * address {@code frontend}, without passing a fault injection relay.
    */
   Peer client(InetSocketAddress frontend) {
-    Peer node = entrance(frontend.getAddress());
+    Peer node = entryNode(frontend.getAddress());
     Ip address = Ip.of(frontend.getAddress());
     List<Service> services = views.get().services();
     boolean published =
@@ -126,7 +126,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
    * to the given load balancer address. If the address does not identify a node, the best node that
    * no fault blocks is chosen.
    */
-  private Peer entrance(InetAddress frontend) {
+  private Peer entryNode(InetAddress frontend) {
     View view = views.get();
     Peer own = ports == null ? nodeAt(view, Ip.of(frontend)) : null;
     return own != null
@@ -144,7 +144,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
    * its destination. If the destination is a service's virtual IP address, the route is blocked
    * only if all running tasks of the service are unreachable.
    */
-  boolean isSilent(Route route) {
+  boolean isBlocked(Route route) {
     List<Peer> backends = route.kind() == Route.Kind.VIRTUAL ? backends(route.to()) : List.of();
     return (backends.isEmpty() ? List.of(route.to()) : backends)
         .stream().noneMatch(peer -> rules.connects(route.from(), peer));
@@ -152,7 +152,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
 
   private List<Peer> backends(Peer any) {
     View view = views.get();
-    Service service = Side.services(view, any.service()).stream().findFirst().orElse(null);
+    Service service = FaultTarget.services(view, any.service()).stream().findFirst().orElse(null);
     return service == null
         ? List.of()
         : view.tasksOf(service.id()).stream()

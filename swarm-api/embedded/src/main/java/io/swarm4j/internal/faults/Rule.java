@@ -79,7 +79,7 @@ final class Rule {
    * Reserves bandwidth for the given number of bytes after all earlier reservations, and returns
    * the time at which these bytes may be delivered.
    */
-  Instant book(Instant now, int bytes) {
+  Instant reserveBandwidth(Instant now, int bytes) {
     Instant earliest = now.minus(TIMER_SLACK);
     freeAt =
         (freeAt.isAfter(earliest) ? freeAt : earliest)

@@ -75,7 +75,7 @@ final class Rules {
    * or managers. If both arguments name the same node, the result is true unless a fault has
    * stopped or frozen that node.
    */
-  boolean talk(String node, String other) {
+  boolean canCommunicate(String node, String other) {
     Peer one = Peer.ofNode(node);
     Peer two = Peer.ofNode(other);
     return connects(one, two) && !resets(one, two);
@@ -93,6 +93,7 @@ final class Rules {
    * managers}, including itself.
    */
   boolean hasQuorum(String manager, List<String> managers) {
-    return managers.stream().filter(other -> talk(manager, other)).count() > managers.size() / 2;
+    return managers.stream().filter(other -> canCommunicate(manager, other)).count()
+        > managers.size() / 2;
   }
 }

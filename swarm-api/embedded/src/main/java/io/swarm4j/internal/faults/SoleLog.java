@@ -37,7 +37,7 @@ final class SoleLog implements Log, Log.Replica {
     synchronized (this) {
       replica = opened;
     }
-    rules.watch(this::adjust);
+    rules.watch(this::updateLeadership);
     log.open(this);
   }
 
@@ -50,13 +50,13 @@ final class SoleLog implements Log, Log.Replica {
    * wrapped log has made it the leader and no injected fault has stopped or frozen it. Regaining
    * leadership is delayed until the manager's last proposed log entry has been written to disk.
    */
-  private synchronized void adjust() {
-    boolean wanted = offered && rules.talk(manager, manager);
+  private synchronized void updateLeadership() {
+    boolean wanted = offered && rules.canCommunicate(manager, manager);
     if (leading && !wanted) {
       leading = false;
       replica().leadershipLost();
     } else if (wanted && !leading && !lastWrite.toCompletableFuture().isDone()) {
-      Callbacks.whenComplete(lastWrite, (done, failure) -> adjust());
+      Callbacks.whenComplete(lastWrite, (done, failure) -> updateLeadership());
     } else if (wanted && !leading) {
       leading = true;
       replica().leadershipGained(term);
@@ -90,13 +90,13 @@ final class SoleLog implements Log, Log.Replica {
   public synchronized void leadershipGained(long newTerm) {
     term = newTerm;
     offered = true;
-    adjust();
+    updateLeadership();
   }
 
   @Override
   public synchronized void leadershipLost() {
     offered = false;
-    adjust();
+    updateLeadership();
   }
 
   @Override

@@ -140,7 +140,7 @@ final class StreamRelay implements RelayLoop.Relay {
    * empty chunk marks the end of that data.
    */
   private final class End {
-    private final Direction sent = new Direction(loop, rules, true);
+    private final TransitBuffer sent = new TransitBuffer(loop, rules, true);
     private Peer peer;
     private @Nullable SocketChannel channel;
     private boolean inputEnded;

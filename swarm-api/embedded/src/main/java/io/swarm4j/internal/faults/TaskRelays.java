@@ -84,7 +84,7 @@ final class TaskRelays implements BackendRelays {
    * Through that interface, a runtime obtains the proxies that apply injected network faults to a
    * task's traffic.
    */
-  NameResolver behind(NameResolver names) {
+  NameResolver wrapResolver(NameResolver names) {
     return new RelayedNames(names);
   }
 
@@ -143,7 +143,7 @@ final class TaskRelays implements BackendRelays {
     Supplier<StreamRelay> relays = () -> relay(route.get());
     RelayPort port =
         use == Use.GATE
-            ? RelayPort.gate(loop, relays, () -> routes.isSilent(route.get()))
+            ? RelayPort.gate(loop, relays, () -> routes.isBlocked(route.get()))
             : RelayPort.shared(loop, relays);
     return new Opened(port, port.address());
   }
@@ -280,7 +280,7 @@ final class TaskRelays implements BackendRelays {
       if (route == null) {
         return null;
       }
-      Use needed = use != Use.DATAGRAMS && routes.isSilent(route) ? Use.GATE : use;
+      Use needed = use != Use.DATAGRAMS && routes.isBlocked(route) ? Use.GATE : use;
       return needed == null
           ? dial(route)
           : port(

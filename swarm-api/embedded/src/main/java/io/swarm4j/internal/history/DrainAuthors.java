@@ -23,7 +23,7 @@ public final class DrainAuthors {
    * node. The key is the text of the cause, such as {@code node w1 is drained}, and the value lists
    * indexes into {@code newestFirst}.
    */
-  private final Map<String, List<Integer>> nameless = new HashMap<>();
+  private final Map<String, List<Integer>> entriesWithoutAuthor = new HashMap<>();
 
   DrainAuthors(List<HistoryEntry> newestFirst) {
     this.newestFirst = newestFirst;
@@ -38,7 +38,7 @@ public final class DrainAuthors {
     int index = newestFirst.size() - 1;
     String cause = newestFirst.get(index).cause();
     if (cause.startsWith("node ") && cause.endsWith(" is drained")) {
-      nameless.computeIfAbsent(cause, first -> new ArrayList<>()).add(index);
+      entriesWithoutAuthor.computeIfAbsent(cause, first -> new ArrayList<>()).add(index);
     }
   }
 
@@ -47,7 +47,7 @@ public final class DrainAuthors {
    * node drain caused. If so, no older commits need to be read to find out who drained the nodes.
    */
   boolean areNamed() {
-    return nameless.isEmpty();
+    return entriesWithoutAuthor.isEmpty();
   }
 
   /**
@@ -55,7 +55,7 @@ public final class DrainAuthors {
    * drains that began in the given commit are handled, and the name is that of the commit's author.
    */
   void name(Step step, List<Change> changes) {
-    if (nameless.isEmpty()) {
+    if (entriesWithoutAuthor.isEmpty()) {
       return;
     }
     for (Change change : changes) {
@@ -63,7 +63,7 @@ public final class DrainAuthors {
         // History entries are looked up by this text, so it must equal the cause that the
         // orchestrator records for a drain.
         String cause = "node " + node.hostname() + " is drained";
-        List<Integer> indexes = nameless.remove(cause);
+        List<Integer> indexes = entriesWithoutAuthor.remove(cause);
         String actor = step.authorOf(node.id());
         if (indexes != null && !actor.isEmpty()) {
           indexes.forEach(

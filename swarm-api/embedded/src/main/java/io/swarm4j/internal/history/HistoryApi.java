@@ -106,7 +106,7 @@ public record HistoryApi(Present host) implements History {
   }
 
   private static List<HistoryEntry> read(
-      View present, Instant upTo, End end, BiPredicate<StoreObject, HistoryWords> wanted) {
+      View present, Instant upTo, End end, BiPredicate<StoreObject, CommitDescriber> wanted) {
     Rewind past = new Rewind(present);
     List<HistoryEntry> newestFirst = new ArrayList<>();
     DrainAuthors drains = new DrainAuthors(newestFirst);
@@ -118,7 +118,7 @@ public record HistoryApi(Present host) implements History {
       }
       List<Change> changes = past.back();
       if (!over && !step.at().isAfter(upTo)) {
-        HistoryWords words = new HistoryWords(step, changes, past);
+        CommitDescriber words = new CommitDescriber(step, changes, past);
         for (int i = changes.size() - 1; i >= 0; i--) {
           Change change = changes.get(i);
           if (wanted.test(change.latest(), words)) {

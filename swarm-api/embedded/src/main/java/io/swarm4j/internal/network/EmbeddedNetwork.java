@@ -66,7 +66,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     this.discovery = new Discovery(views, this::isHeld);
     this.nodeNetworks = new NodeNetworks(loop, views, Duration.ZERO);
     this.plane = new MachinePlane(name, options.time(), options.localhost(), Neighbours.NONE);
-    this.surroundings = NodeNetworks.around(ofFirstNodes(options));
+    this.surroundings = NodeNetworks.surroundingsOf(ofFirstNodes(options));
     boolean shared = options.network() && options.block() == null && !LoopbackLease.isSupported();
     this.dynamicPorts = shared ? DynamicPortLease.take() : DynamicPortLease.NONE;
   }
@@ -90,7 +90,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     return AllocatorOptions.DEFAULT
         .withAddressForEveryTask(options.network() && planes.isEmpty())
         .withAddressForEveryNode(!planes.isEmpty())
-        .withForeignRoutes(NodeNetworks.around(planes).foreignRoutes());
+        .withForeignRoutes(NodeNetworks.surroundingsOf(planes).foreignRoutes());
   }
 
   @Override
@@ -140,12 +140,12 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   }
 
   @Override
-  @Nullable UserSpacePlane carrying() {
+  @Nullable UserSpacePlane runningPlane() {
     return plane.running();
   }
 
   @Override
-  NetworkAccess otherwise() {
+  NetworkAccess fallback() {
     return nodeNetworks;
   }
 

@@ -94,7 +94,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   }
 
   @Override
-  @Nullable UserSpacePlane carrying() {
+  @Nullable UserSpacePlane runningPlane() {
     return isCarrying() ? plane.running() : earlier.get();
   }
 
@@ -159,7 +159,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
 
   private void proceed() {
     Manager manager = leading;
-    if (manager == null || carrying() != null) {
+    if (manager == null || runningPlane() != null) {
       return;
     }
     Network ingress = NetworkLookup.ingress(manager.store().view());
@@ -213,7 +213,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   private CompletableFuture<@Nullable Void> drainedElsewhere(View view, Task task) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     loop.schedule(
-        FOLLOWED_AFTER.plus(ManagerNetwork.fanOut(view)).plus(FrontendPlan.drain(view, task)),
+        PROPAGATION_DELAY.plus(ManagerNetwork.fanOut(view)).plus(FrontendPlan.drain(view, task)),
         () -> done.complete(null));
     return done;
   }
@@ -236,7 +236,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   }
 
   @Override
-  NetworkAccess otherwise() {
+  NetworkAccess fallback() {
     return new CarriedElsewhere();
   }
 
@@ -249,7 +249,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     public CompletionStage<@Nullable Void> inForce(long revision) {
       CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
       if (elsewhere) {
-        loop.schedule(FOLLOWED_AFTER, () -> done.complete(null));
+        loop.schedule(PROPAGATION_DELAY, () -> done.complete(null));
       } else {
         done.complete(null);
       }

@@ -17,7 +17,7 @@ public interface ManagerNetwork extends NetworkAccess, AutoCloseable {
    * The assumed maximum time that a data plane in another process needs to apply a committed
    * change.
    */
-  Duration FOLLOWED_AFTER = Duration.ofMillis(250);
+  Duration PROPAGATION_DELAY = Duration.ofMillis(250);
 
   /**
    * Determines how long the leader collects further network changes after it has sent an update.

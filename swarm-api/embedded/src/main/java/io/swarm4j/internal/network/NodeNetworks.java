@@ -68,7 +68,7 @@ public final class NodeNetworks implements ManagerNetwork {
    * Returns the restrictions that new networks must respect, such as the routes already in use on
    * the hosts of the given data planes. Blocks while it reads the routing tables of those hosts.
    */
-  static NetworkSurroundings around(List<NodeNetwork> planes) {
+  static NetworkSurroundings surroundingsOf(List<NodeNetwork> planes) {
     return new NetworkSurroundings(
         planes.stream().flatMap(plane -> plane.hostRoutes().stream()).distinct().toList(),
         planes,
@@ -80,7 +80,7 @@ public final class NodeNetworks implements ManagerNetwork {
    * routes. Blocks, and returns this instance.
    */
   public NodeNetworks survey() {
-    surroundings = around(List.copyOf(byNode.values()));
+    surroundings = surroundingsOf(List.copyOf(byNode.values()));
     return this;
   }
 

@@ -25,31 +25,31 @@ public abstract class UserSpaceNetwork implements ManagerNetwork {
   /**
    * Returns the user-space data plane that this process currently runs, or null if it runs none.
    */
-  abstract @Nullable UserSpacePlane carrying();
+  abstract @Nullable UserSpacePlane runningPlane();
 
   /**
    * Returns the implementation to which this class delegates while no user-space data plane runs in
    * this process.
    */
-  abstract NetworkAccess otherwise();
+  abstract NetworkAccess fallback();
 
   @Override
   public CompletionStage<@Nullable Void> inForce(long revision) {
-    UserSpacePlane plane = carrying();
-    return plane == null ? otherwise().inForce(revision) : plane.inForce(revision);
+    UserSpacePlane plane = runningPlane();
+    return plane == null ? fallback().inForce(revision) : plane.inForce(revision);
   }
 
   @Override
   public CompletionStage<Void> withdrawn(Task task, long revision) {
-    UserSpacePlane plane = carrying();
-    return (plane == null ? otherwise() : plane).withdrawn(task, revision);
+    UserSpacePlane plane = runningPlane();
+    return (plane == null ? fallback() : plane).withdrawn(task, revision);
   }
 
   @Override
   public CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
-    UserSpacePlane plane = carrying();
+    UserSpacePlane plane = runningPlane();
     return plane == null
-        ? otherwise().diagnose(repair)
+        ? fallback().diagnose(repair)
         : plane
             .inspect(repair)
             .thenApply(
@@ -61,21 +61,21 @@ public abstract class UserSpaceNetwork implements ManagerNetwork {
 
   @Override
   public TrafficCounts traffic() {
-    UserSpacePlane plane = carrying();
+    UserSpacePlane plane = runningPlane();
     return plane == null ? TrafficCounts.NONE : plane.counts();
   }
 
   @Override
   public List<Sample> takeConnections(boolean all) {
-    UserSpacePlane plane = carrying();
+    UserSpacePlane plane = runningPlane();
     return plane == null ? List.of() : plane.takeConnections(all);
   }
 
   @Override
   public List<PortProblem> portProblems() {
-    UserSpacePlane plane = carrying();
+    UserSpacePlane plane = runningPlane();
     return plane == null
-        ? otherwise().portProblems()
+        ? fallback().portProblems()
         : plane.closedPorts().stream()
             .map(
                 port ->

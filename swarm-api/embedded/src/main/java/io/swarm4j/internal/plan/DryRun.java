@@ -83,7 +83,7 @@ public final class DryRun implements AutoCloseable {
    * The maximum virtual time to wait for replacement tasks to start after all tasks have left a
    * node.
    */
-  private static final Duration AFTERMATH = Duration.ofHours(1);
+  private static final Duration SETTLE_TIMEOUT = Duration.ofHours(1);
 
   private final View start;
   private final PlacementModels placement;
@@ -91,17 +91,17 @@ public final class DryRun implements AutoCloseable {
   private final Loop loop;
   private final Store store;
   private final ControlLoop control;
-  private final Map<ServiceId, Course> courses = new LinkedHashMap<>();
+  private final Map<ServiceId, ServiceTimeline> courses = new LinkedHashMap<>();
   private final Instant begin;
   private boolean begun;
 
   /** The task starts and stops that the dry run has recorded for one service. */
-  private static final class Course {
+  private static final class ServiceTimeline {
     private final List<Step> steps = new ArrayList<>();
     private int running;
     private int fewestRunning;
 
-    Course(int running) {
+    ServiceTimeline(int running) {
       this.running = running;
       this.fewestRunning = running;
     }
@@ -148,7 +148,7 @@ public final class DryRun implements AutoCloseable {
    */
   public ServicePlan plan(BiFunction<Transaction, Ids, Service> change) {
     Service stored = submit(tx -> change.apply(tx.in(start.confinedTo()), control.ids()));
-    time.runUntil(() -> present().judge(stored.id()) != null, HORIZON);
+    time.runUntil(() -> convergences().judge(stored.id()) != null, HORIZON);
     return result(stored.id());
   }
 
@@ -179,7 +179,7 @@ public final class DryRun implements AutoCloseable {
                 .filter(task -> task.stage() != Stage.ENDING)
                 .toList();
     time.runUntil(() -> isLeft(before.id()), HORIZON);
-    time.runUntil(this::isSettled, AFTERMATH);
+    time.runUntil(this::isSettled, SETTLE_TIMEOUT);
     return new MovePlan(
         before.id(),
         before.meta().version(),
@@ -224,7 +224,7 @@ public final class DryRun implements AutoCloseable {
             task ->
                 task.isDesiredAlive()
                     && task.state().isBefore(TaskState.RUNNING)
-                    && !TaskWaits.isRefused(task));
+                    && !TaskWaits.isUnschedulable(task));
   }
 
   private List<ServiceMoves> moves() {
@@ -249,22 +249,22 @@ public final class DryRun implements AutoCloseable {
    * Returns an evaluator that checks whether services have converged in the simulated state. It
    * does not wait for a running task to prove stable, because tasks never fail in a dry run.
    */
-  private Convergences present() {
+  private Convergences convergences() {
     return new Convergences(
         store.view().in(start.confinedTo()),
         List.of(),
         placement,
-        time.now().plus(Tally.MOMENT),
+        time.now().plus(Tally.DEFAULT_STEADY_TIME),
         Duration.ZERO);
   }
 
   private ServicePlan result(ServiceId id) {
     View end = store.view();
-    Convergence outcome = present().judge(id);
+    Convergence outcome = convergences().judge(id);
     Service before = start.service(id);
     Service after = Objects.requireNonNull(end.service(id), "a dry run does not remove it");
     UpdateStatus update = after.updateStatus();
-    Course course = courses.computeIfAbsent(id, this::course);
+    ServiceTimeline course = courses.computeIfAbsent(id, this::course);
     return new ServicePlan(
         kind(before, after),
         before == null ? 0 : before.meta().version(),
@@ -272,7 +272,7 @@ public final class DryRun implements AutoCloseable {
         before == null ? List.of() : FieldChange.between(before.spec(), after.spec()),
         course.steps,
         course.fewestRunning,
-        outcome == null ? present().timedOut(id, HORIZON) : outcome,
+        outcome == null ? convergences().timedOut(id, HORIZON) : outcome,
         Stream.of(
                 update == null || before == null ? "" : update.message(),
                 SecondWriters.warning(after.spec()))
@@ -291,12 +291,12 @@ public final class DryRun implements AutoCloseable {
     if (!begun) {
       return;
     }
-    List<Course> changed = new ArrayList<>();
+    List<ServiceTimeline> changed = new ArrayList<>();
     for (Change change : commit.changes()) {
       if (change.latest() instanceof Task task) {
         boolean runs = isRunning((Task) change.after());
         if (runs != isRunning((Task) change.before())) {
-          Course course = courses.computeIfAbsent(task.serviceId(), this::course);
+          ServiceTimeline course = courses.computeIfAbsent(task.serviceId(), this::course);
           course.running += runs ? 1 : -1;
           course.steps.add(step(commit, task, runs ? Action.START : Action.STOP));
           changed.add(course);
@@ -318,8 +318,9 @@ public final class DryRun implements AutoCloseable {
         known == null ? "" : known.hostname());
   }
 
-  private Course course(ServiceId service) {
-    return new Course((int) start.tasksOf(service).stream().filter(DryRun::isRunning).count());
+  private ServiceTimeline course(ServiceId service) {
+    return new ServiceTimeline(
+        (int) start.tasksOf(service).stream().filter(DryRun::isRunning).count());
   }
 
   private static boolean isRunning(@Nullable Task task) {

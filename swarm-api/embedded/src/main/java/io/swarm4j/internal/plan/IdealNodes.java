@@ -26,7 +26,7 @@ final class IdealNodes implements Reconciler {
    */
   private static final Duration MOMENT = Duration.ofMillis(1);
 
-  private final Set<TaskId> told = new LinkedHashSet<>();
+  private final Set<TaskId> pendingTasks = new LinkedHashSet<>();
 
   @SuppressWarnings("NullAway.Init") // Initialized by begin, which is called first.
   private Control control;
@@ -48,15 +48,15 @@ final class IdealNodes implements Reconciler {
 
   private void handle(Task task) {
     if (!task.state().isBefore(TaskState.ASSIGNED) && task.state().isBefore(goal(task))) {
-      if (told.isEmpty()) {
-        control.after(MOMENT, this::obey);
+      if (pendingTasks.isEmpty()) {
+        control.after(MOMENT, this::advanceTasks);
       }
-      told.add(task.id());
+      pendingTasks.add(task.id());
     }
   }
 
-  private void obey(Transaction tx) {
-    for (TaskId id : told) {
+  private void advanceTasks(Transaction tx) {
+    for (TaskId id : pendingTasks) {
       Task task = tx.task(id);
       Node node = task == null || task.nodeId() == null ? null : tx.node(task.nodeId());
       if (task != null && node != null && node.status().state() == NodeState.READY) {
@@ -66,7 +66,7 @@ final class IdealNodes implements Reconciler {
         }
       }
     }
-    told.clear();
+    pendingTasks.clear();
   }
 
   private static TaskState goal(Task task) {
@@ -75,6 +75,6 @@ final class IdealNodes implements Reconciler {
 
   @Override
   public void end() {
-    told.clear();
+    pendingTasks.clear();
   }
 }

@@ -19,7 +19,7 @@ final class ControllerFeedback {
    * pauses. The quiet time is measured from the end of the last pause, and each further call in the
    * loop restarts it.
    */
-  static final Duration CALM = Duration.ofMinutes(1);
+  static final Duration QUIET_PERIOD = Duration.ofMinutes(1);
 
   private static final int MAX_CALLS = 20;
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);

@@ -271,7 +271,7 @@ final class ControllerTerm {
         Objects.requireNonNullElse(calm, Timer.NONE).cancel();
         calm =
             loop.schedule(
-                feedback.pause().plus(ControllerFeedback.CALM),
+                feedback.pause().plus(ControllerFeedback.QUIET_PERIOD),
                 () -> {
                   endLoop();
                   forgetIfIdle();

@@ -217,7 +217,8 @@ final class Draft {
    */
   <T> CompletionStage<T> submit(Function<ImagePins, Function<Transaction, T>> request) {
     ImageResolver registry = unresolved.isEmpty() ? ImageResolver.NONE : host.registry();
-    return ImagePins.ask(registry, unresolved, pins -> host.submit(context, request.apply(pins)));
+    return ImagePins.resolve(
+        registry, unresolved, pins -> host.submit(context, request.apply(pins)));
   }
 
   /**

@@ -125,7 +125,7 @@ public final class WorkerImages {
   private static final class TaskCall extends TaskLease implements Call {
     private final CountDownLatch ending = new CountDownLatch(1);
     private final CountDownLatch returned = new CountDownLatch(1);
-    private volatile boolean toldOfEnd;
+    private volatile boolean stopObserved;
 
     TaskCall(JvmTask task) {
       super(task);
@@ -137,7 +137,7 @@ public final class WorkerImages {
         task().onStop(() -> letFinish(own));
         if (isHeld()) {
           String result = code.apply(this);
-          if (!toldOfEnd) {
+          if (!stopObserved) {
             task().result(Objects.requireNonNullElse(result, ""));
           }
         }
@@ -172,7 +172,7 @@ public final class WorkerImages {
     public boolean isHeld() {
       boolean held = super.isHeld();
       if (!held) {
-        toldOfEnd = true;
+        stopObserved = true;
       }
       return held;
     }
@@ -180,7 +180,7 @@ public final class WorkerImages {
     @Override
     public void awaitEnd() throws InterruptedException {
       ending.await();
-      toldOfEnd = true;
+      stopObserved = true;
     }
 
     @Override

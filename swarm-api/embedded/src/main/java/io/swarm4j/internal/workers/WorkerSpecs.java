@@ -139,7 +139,7 @@ public final class WorkerSpecs {
     Map<String, String> labels = new TreeMap<>(changed.labels());
     labels.put(WorkerLabels.KIND, spec.labels().get(WorkerLabels.KIND));
     changed = changed.withLabels(labels);
-    WorkerCheck.keeps(spec, changed);
+    WorkerCheck.requireAllowedChange(spec, changed);
     return checked(changed);
   }
 

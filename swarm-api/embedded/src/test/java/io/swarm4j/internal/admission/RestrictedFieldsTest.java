@@ -25,7 +25,7 @@ class RestrictedFieldsTest {
     List<String> refused = new ArrayList<>();
 
     new FieldRules<String>()
-        .open(ServiceSpec.class, "name mode endpoint")
+        .allow(ServiceSpec.class, "name mode endpoint")
         .check("", ServiceSpec.of("web", "a"), Set.of(), (path, value, why) -> refused.add(path));
 
     assertThat(refused).containsExactly("task", "mode.replicas", "endpoint.mode");

@@ -55,7 +55,7 @@ public final class HttpServer implements AutoCloseable {
       new WriteBufferWaterMark(64 << 10, 256 << 10);
 
   private final HttpLimits limits;
-  private final HeldBytes held;
+  private final RequestMemoryBudget held;
   private final Function<Request, CompletionStage<Response>> service;
   private final Outlet outlet;
   private final EventLoopGroup io;
@@ -71,7 +71,7 @@ public final class HttpServer implements AutoCloseable {
       Function<Request, CompletionStage<Response>> service,
       Outlet outlet) {
     this.limits = limits;
-    this.held = new HeldBytes(limits.heldBytes());
+    this.held = new RequestMemoryBudget(limits.heldBytes());
     this.service = service;
     this.outlet = outlet;
     this.io = EventLoops.start(IO_THREADS, time.newThreads(name + "-io"));

@@ -109,7 +109,7 @@ public final class PeerClient implements AutoCloseable {
         new byte[0],
         done,
         new HttpClientCodec(),
-        new GoodContent(peer, done),
+        new SuccessfulContentHandler(peer, done),
         new LineBasedFrameDecoder(MAX_LINE_LENGTH, false, true),
         new Forwarder(edit, sink, done));
     return done;
@@ -194,11 +194,12 @@ public final class PeerClient implements AutoCloseable {
    * Passes the body of a response down the pipeline if the status is 200, and fails the request
    * otherwise.
    */
-  private static final class GoodContent extends SimpleChannelInboundHandler<HttpObject> {
+  private static final class SuccessfulContentHandler
+      extends SimpleChannelInboundHandler<HttpObject> {
     private final Peer peer;
     private final CompletableFuture<@Nullable Void> done;
 
-    private GoodContent(Peer peer, CompletableFuture<@Nullable Void> done) {
+    private SuccessfulContentHandler(Peer peer, CompletableFuture<@Nullable Void> done) {
       this.peer = peer;
       this.done = done;
     }

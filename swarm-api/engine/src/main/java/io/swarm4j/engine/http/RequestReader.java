@@ -56,7 +56,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
    * The headers that the checks against cross-origin requests and DNS rebinding use. They are
    * dropped on Unix sockets, which browsers cannot reach.
    */
-  private static final Set<String> OF_BROWSERS = Set.of("host", "origin");
+  private static final Set<String> BROWSER_HEADERS = Set.of("host", "origin");
 
   /**
    * The size up to which a request body does not count against the shared memory budget, and so is
@@ -65,7 +65,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   private static final int SMALL = 16 << 10;
 
   private final HttpLimits limits;
-  private final HeldBytes allHeld;
+  private final RequestMemoryBudget allHeld;
   private final Function<Request, CompletionStage<Response>> service;
   private final EventExecutor worker;
   private final Outlet outlet;
@@ -96,7 +96,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
    */
   RequestReader(
       HttpLimits limits,
-      HeldBytes allHeld,
+      RequestMemoryBudget allHeld,
       Function<Request, CompletionStage<Response>> service,
       EventExecutor worker,
       Outlet outlet,
@@ -114,7 +114,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   public void channelActive(ChannelHandlerContext context) {
     // A client that connects and sends nothing gets the same timeout as a slow request.
-    startClock(context, limits.requestTime());
+    startTimeout(context, limits.requestTime());
     context.read();
   }
 
@@ -158,11 +158,11 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     }
     Peer elsewhere = bare == null ? null : outlet.of(bare);
     if (elsewhere != null) {
-      stopClock();
+      cancelTimeout();
       Relay.begin(context, request.setUri(outlet.target(request.uri())), elsewhere);
       return;
     }
-    startClock(context, limits.requestTime());
+    startTimeout(context, limits.requestTime());
     if (HttpUtil.getContentLength(request, 0L) > limits.bodyBytes()) {
       tooLarge(context);
       return;
@@ -235,7 +235,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void answer(ChannelHandlerContext context) {
-    stopClock();
+    cancelTimeout();
     HttpRequest request = head;
     ByteBuf content = body;
     head = null;
@@ -288,7 +288,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
       headers.put(name.toLowerCase(Locale.ROOT), given.get(name));
     }
     if (local) {
-      headers.keySet().removeAll(OF_BROWSERS);
+      headers.keySet().removeAll(BROWSER_HEADERS);
     }
     return new Request(
         request.method().name(),
@@ -310,7 +310,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     if (outOfTurn) {
       context.close();
     } else if (context.channel().isActive()) {
-      startClock(context, limits.idleTime());
+      startTimeout(context, limits.idleTime());
       context.read();
     }
   }
@@ -327,7 +327,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
    * be parsed reliably.
    */
   private void refuse(ChannelHandlerContext context, int status, String message) {
-    stopClock();
+    cancelTimeout();
     head = null;
     body = null;
     release();
@@ -350,13 +350,15 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
         status, "application/json", ("{\"message\":\"" + text + "\"}\n").getBytes(UTF_8));
   }
 
-  private void startClock(ChannelHandlerContext context, Duration time) {
-    stopClock();
+  private void startTimeout(ChannelHandlerContext context, Duration time) {
+    cancelTimeout();
     deadline =
-        context.executor().schedule(() -> late(context), time.toMillis(), TimeUnit.MILLISECONDS);
+        context
+            .executor()
+            .schedule(() -> onTimeout(context), time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void late(ChannelHandlerContext context) {
+  private void onTimeout(ChannelHandlerContext context) {
     if (head != null) {
       refuse(context, 408, "the request did not arrive within " + limits.requestTime());
     } else {
@@ -364,7 +366,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     }
   }
 
-  private void stopClock() {
+  private void cancelTimeout() {
     if (deadline != null) {
       deadline.cancel(false);
       deadline = null;
@@ -373,7 +375,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    stopClock();
+    cancelTimeout();
     if (answering != null) {
       answering.clientGone();
     }

@@ -109,7 +109,7 @@ public record Access(
   public Swarm swarm() {
     Swarm swarm = member();
     if (strict && !seat.isManager()) {
-      throw workersCanNot();
+      throw notAManager();
     }
     return swarm;
   }
@@ -141,14 +141,14 @@ public record Access(
   }
 
   /** Returns whether the node is a worker without access to the swarm's state. */
-  public boolean isCutOff() {
+  public boolean isWorkerWithoutState() {
     return seat.standing() == NodeSeat.Standing.ACTIVE && seat.swarm() == null;
   }
 
   /**
    * Returns whether a client's reference equals an object's name exactly, or is a prefix of its id.
    */
-  public static boolean isMeant(String reference, String name, Id id) {
+  public static boolean matchesReference(String reference, String name, Id id) {
     return reference.equals(name) || id.toString().startsWith(reference);
   }
 
@@ -169,7 +169,7 @@ public record Access(
               + " swarm unlock\" to unlock it.");
     }
     if (swarm == null && standing == NodeSeat.Standing.ACTIVE) {
-      throw workersCanNot(); // The node is a worker without access to the swarm's state.
+      throw notAManager(); // The node is a worker without access to the swarm's state.
     }
     if (swarm == null || standing == NodeSeat.Standing.INACTIVE) {
       throw new ApiException(
@@ -180,7 +180,7 @@ public record Access(
     return confined(swarm);
   }
 
-  private static ApiException workersCanNot() {
+  private static ApiException notAManager() {
     return new ApiException(
         503,
         "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster"
@@ -200,12 +200,12 @@ public record Access(
    * Returns the newest API version that both this server and the node's container engine are known
    * to support, without querying the engine.
    */
-  public ApiVersion newestHeard() {
-    return engine == null ? ApiVersion.NEWEST : engine.newestHeard();
+  public ApiVersion newestKnown() {
+    return engine == null ? ApiVersion.NEWEST : engine.newestKnown();
   }
 
   /** Returns whether the node is not part of any swarm. */
-  public boolean isAlone() {
+  public boolean isOutsideSwarm() {
     return seat.standing() == NodeSeat.Standing.INACTIVE;
   }
 
@@ -220,7 +220,7 @@ public record Access(
    * a swarm object. The engine's object takes precedence, because the user more likely meant a
    * name. This method may query the engine, and then blocks for up to one second.
    */
-  public boolean mayMeanEngines(String kind, String reference) {
+  public boolean mayReferToEngineObject(String kind, String reference) {
     return engine != null
         && reference.matches("[0-9a-zA-Z]{1,11}")
         && engine.mayHave(kind, reference);

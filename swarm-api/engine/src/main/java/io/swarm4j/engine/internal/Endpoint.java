@@ -174,15 +174,15 @@ public final class Endpoint implements AutoCloseable {
           .newest()
           .thenCompose(
               newest -> {
-                checkSpoken(version, newest);
+                checkSupportedVersion(version, newest);
                 return routes.answer(plain, version, granted, caller);
               });
     }
-    checkSpoken(version, ApiVersion.NEWEST);
+    checkSupportedVersion(version, ApiVersion.NEWEST);
     return routes.answer(plain, version, granted, caller);
   }
 
-  private static void checkSpoken(ApiVersion version, ApiVersion newest) {
+  private static void checkSupportedVersion(ApiVersion version, ApiVersion newest) {
     if (version.compareTo(ApiVersion.OLDEST) < 0) {
       throw new ApiException(
           400,

@@ -70,7 +70,7 @@ public final class Filters {
 
   private static boolean isFoundIn(String expression, String value) {
     try {
-      return Pattern.compile(expression).matcher(new Rationed(value, expression)).find();
+      return Pattern.compile(expression).matcher(new ReadLimitedText(value, expression)).find();
     } catch (PatternSyntaxException malformed) {
       return false; // As in Docker, a malformed regular expression matches nothing.
     }
@@ -80,12 +80,12 @@ public final class Filters {
    * A character sequence that throws after a fixed number of reads. This stops a regular expression
    * with catastrophic backtracking, which could otherwise occupy a thread for hours.
    */
-  private static final class Rationed implements CharSequence {
+  private static final class ReadLimitedText implements CharSequence {
     private final String text;
     private final String expression;
     private int reads = 100_000;
 
-    Rationed(String text, String expression) {
+    ReadLimitedText(String text, String expression) {
       this.text = text;
       this.expression = expression;
     }
@@ -174,7 +174,7 @@ public final class Filters {
   }
 
   /** Returns the value of a boolean filter, or {@code fallback} if the filter is absent. */
-  public boolean truth(String key, boolean fallback) {
+  public boolean booleanValue(String key, boolean fallback) {
     Set<String> given = get(key);
     if (given.isEmpty()) {
       return fallback;

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
   private final NodeSeat seat;
   private final boolean onWorkers;
-  private final Function<Swarm, T> maker;
+  private final Function<Swarm, T> factory;
   private @Nullable Swarm of;
-  private @Nullable T present;
+  private @Nullable T cached;
 
-  public PerSwarm(NodeSeat seat, Function<Swarm, T> maker) {
-    this(seat, false, maker);
+  public PerSwarm(NodeSeat seat, Function<Swarm, T> factory) {
+    this(seat, false, factory);
   }
 
   /**
@@ -29,10 +29,10 @@ public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
    *     swarm's state. The resource is then created from the worker's local view, which contains
    *     only the worker's own tasks
    */
-  public PerSwarm(NodeSeat seat, boolean onWorkers, Function<Swarm, T> maker) {
+  public PerSwarm(NodeSeat seat, boolean onWorkers, Function<Swarm, T> factory) {
     this.seat = seat;
     this.onWorkers = onWorkers;
-    this.maker = maker;
+    this.factory = factory;
   }
 
   /**
@@ -43,11 +43,11 @@ public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
    */
   public synchronized T get() {
     Swarm swarm = onWorkers && seat.swarm() == null ? Access.local(seat) : Access.member(seat);
-    T known = present;
+    T known = cached;
     if (known == null || !swarm.equals(of)) {
       close();
-      known = maker.apply(swarm);
-      present = known;
+      known = factory.apply(swarm);
+      cached = known;
       of = swarm;
     }
     return known;
@@ -62,8 +62,8 @@ public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    T known = present;
-    present = null;
+    T known = cached;
+    cached = null;
     if (known != null) {
       try {
         known.close();

@@ -76,16 +76,16 @@ public final class Routes {
   }
 
   public Routes get(String path, Permission permission, Handler handler) {
-    return later(
+    return addAsync(
         "GET", path, permission, call -> CompletableFuture.completedFuture(handler.apply(call)));
   }
 
   public Routes post(String path, Permission permission, Handler handler) {
-    return later(
+    return addAsync(
         "POST", path, permission, call -> CompletableFuture.completedFuture(handler.apply(call)));
   }
 
-  public Routes later(String method, String path, Permission permission, AsyncHandler handler) {
+  public Routes addAsync(String method, String path, Permission permission, AsyncHandler handler) {
     routes.add(new Route(method, List.of(path.substring(1).split("/")), permission, handler));
     return this;
   }

@@ -30,7 +30,7 @@ public record TaskContainers(
   private static final NodeId NOWHERE = new NodeId(0, 0);
 
   public static TaskContainers of(Access access) {
-    if (access.isAlone()) {
+    if (access.isOutsideSwarm()) {
       return new TaskContainers(View.EMPTY, NOWHERE, access.containers(), View.EMPTY);
     } else if (access.isTenant()) {
       return new TaskContainers(access.swarm().view(), null, access.containers(), View.EMPTY);
@@ -55,7 +55,7 @@ public record TaskContainers(
       Task task = containers.known(reference);
       return task != null
           && !containers.isHere(task)
-          && !access.mayMeanEngines("containers", reference);
+          && !access.mayReferToEngineObject("containers", reference);
     } catch (SwarmException unknown) {
       // The swarm could not resolve the container's name or id, so the node's own container engine
       // gets to try.

@@ -93,7 +93,7 @@ public final class ClusterJson {
     fields.object(
         "TaskDefaults",
         defaults -> {
-          defaults.refuse("LogDriver", "set the log driver on each service instead");
+          defaults.rejectIfSet("LogDriver", "set the log driver on each service instead");
           return spec;
         });
     fields.object(
@@ -102,7 +102,7 @@ public final class ClusterJson {
         fields.object(
             "CAConfig",
             authority -> {
-              authority.refuse(
+              authority.rejectIfSet(
                   "ExternalCAs",
                   "the swarm signs node certificates with its own certificate authority; to use"
                       + " your own root, set SigningCACert and SigningCAKey instead");

@@ -178,7 +178,7 @@ public final class ContainerJson {
 
   private ObjectNode networks(Task task) {
     ObjectNode networks = Json.object();
-    for (TaskPlace place : TaskPlace.of(task, view)) {
+    for (TaskAttachment place : TaskAttachment.of(task, view)) {
       Network network = place.network();
       if (network != null) {
         ObjectNode node =

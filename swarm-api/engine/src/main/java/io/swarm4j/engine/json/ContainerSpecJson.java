@@ -60,7 +60,7 @@ final class ContainerSpecJson {
                 limit ->
                     new ContainerSpec.Ulimit(
                         limit.text("Name", ""), limit.number("Soft"), limit.number("Hard"))));
-    fields.only("Isolation", "default");
+    fields.requireOneOf("Isolation", "default");
     EnvironmentJson.read(fields.texts("Env"), spec);
     List<HostAddress> hosts = hosts(fields);
     return spec.build().withHostAddresses(hosts);

@@ -25,9 +25,9 @@ final class EndpointJson {
   }
 
   private static PortSpec port(Fields fields, @Nullable EndpointSpec present) {
-    int target = fields.integer(LeftOut.TARGET_PORT);
+    int target = fields.integer(OmittedFields.TARGET_PORT);
     if (target == 0) {
-      fields.leftOut(LeftOut.TARGET_PORT);
+      fields.leftOut(OmittedFields.TARGET_PORT);
     }
     int published = fields.integer("PublishedPort");
     PortSpec port =
@@ -100,7 +100,7 @@ final class EndpointJson {
                       .put("NetworkID", vip.network().toString())
                       .put(
                           "Addr",
-                          TaskPlace.withPrefix(vip.address(), state.network(vip.network()))
+                          TaskAttachment.withPrefix(vip.address(), state.network(vip.network()))
                               .toString())));
     }
     return node;

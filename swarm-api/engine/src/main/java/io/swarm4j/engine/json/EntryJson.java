@@ -24,7 +24,7 @@ public final class EntryJson {
    * The listen addresses that the docker CLI and docker-java send by default. They are treated as
    * unset.
    */
-  private static final Set<String> USUAL = Set.of("0.0.0.0:2377", "0.0.0.0");
+  private static final Set<String> DEFAULT_LISTEN_ADDRESSES = Set.of("0.0.0.0:2377", "0.0.0.0");
 
   private static final Pattern WITH_PORT = Pattern.compile("\\[(.*)](?::\\d+)?|([^:]*):\\d+");
 
@@ -34,7 +34,9 @@ public final class EntryJson {
   public static EntryOptions read(Fields fields) {
     String listen = fields.text("ListenAddr");
     return new EntryOptions(
-        listen == null || USUAL.contains(listen) ? null : local("ListenAddr", listen, true),
+        listen == null || DEFAULT_LISTEN_ADDRESSES.contains(listen)
+            ? null
+            : local("ListenAddr", listen, true),
         local("AdvertiseAddr", fields.text("AdvertiseAddr"), false),
         local("DataPathAddr", fields.text("DataPathAddr"), false),
         fields.constant("Availability", Availability.ACTIVE));

@@ -88,7 +88,7 @@ public final class Fields {
    *
    * @throws InvalidSpecException with all faults that were found
    */
-  <T> T whole(Function<Fields, T> reader) {
+  <T> T readCollectingFaults(Function<Fields, T> reader) {
     notes.collect();
     return notes.complete(() -> toEnd(reader));
   }
@@ -101,7 +101,7 @@ public final class Fields {
 
   /** Sets a default string for a field that is absent or empty, and returns this reader. */
   public Fields orText(String name, Supplier<String> text) {
-    if (!says(name)) {
+    if (!hasValue(name)) {
       unread.put(name.toLowerCase(Locale.ROOT), JsonNodeFactory.instance.textNode(text.get()));
     }
     return this;
@@ -126,7 +126,7 @@ public final class Fields {
    * #isEmpty empty}. Reading a field consumes it, so the result is false for a field that has
    * already been read.
    */
-  boolean says(String name) {
+  boolean hasValue(String name) {
     JsonNode value = unread.get(name.toLowerCase(Locale.ROOT));
     return value != null && !isEmpty(value);
   }
@@ -283,8 +283,9 @@ public final class Fields {
 
   /**
    * Reads a nested JSON object with the given function, and warns about the fields that the
-   * function does not read. Returns null if the object is absent. Within a call of {@link #whole},
-   * an invalid object also yields null, because its errors are collected instead of thrown.
+   * function does not read. Returns null if the object is absent. Within a call of {@link
+   * #readCollectingFaults}, an invalid object also yields null, because its errors are collected
+   * instead of thrown.
    */
   <T> @Nullable T object(String name, Function<Fields, T> reader) {
     JsonNode value = take(name);
@@ -353,7 +354,7 @@ public final class Fields {
    * Consumes a string field that has no effect, and rejects the request if the field has a value
    * other than the accepted ones.
    */
-  void only(String name, String... accepted) {
+  void requireOneOf(String name, String... accepted) {
     String value = text(name);
     if (value != null && !List.of(accepted).contains(value)) {
       throw new MalformedRequestException(
@@ -371,7 +372,7 @@ public final class Fields {
    * value is not empty.
    */
   void ignore(String name, String why) {
-    if (says(name)) {
+    if (hasValue(name)) {
       warn(at(name) + " has no effect: " + why);
     }
     take(name);
@@ -383,7 +384,7 @@ public final class Fields {
    *
    * @param remedy what the client should do instead, for the error message
    */
-  void refuse(String name, String remedy) {
+  void rejectIfSet(String name, String remedy) {
     JsonNode value = unread.get(name.toLowerCase(Locale.ROOT));
     if (value != null && !isEmpty(value)) {
       throw new MalformedRequestException(

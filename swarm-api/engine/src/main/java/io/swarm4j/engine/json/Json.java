@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * API share.
  */
 public final class Json {
-  private static final int DEEPEST = 64;
+  private static final int MAX_NESTING_DEPTH = 64;
 
   /**
    * The maximum number of JSON tokens in a request body. It depends on the heap size, because a
@@ -44,7 +44,7 @@ public final class Json {
       JsonMapper.builder(
               com.fasterxml.jackson.core.JsonFactory.builder()
                   .streamReadConstraints(
-                      StreamReadConstraints.builder().maxNestingDepth(DEEPEST).build())
+                      StreamReadConstraints.builder().maxNestingDepth(MAX_NESTING_DEPTH).build())
                   .build())
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();

@@ -22,7 +22,7 @@ final class MountJson {
         .source(fields.text("Source"))
         .target(fields.text("Target", ""))
         .readOnly(fields.flag("ReadOnly"));
-    fields.only("Consistency", "default", "consistent", "cached", "delegated");
+    fields.requireOneOf("Consistency", "default", "consistent", "cached", "delegated");
     fields.object(
         "BindOptions",
         bind ->
@@ -51,7 +51,7 @@ final class MountJson {
                     tmpfs.lists("Options").stream()
                         .map(words -> String.join("=", words))
                         .toList()));
-    fields.refuse(
+    fields.rejectIfSet(
         "ImageOptions", "services cannot mount images, as in Docker; use a volume or a bind mount");
     return mount.build();
   }

@@ -46,13 +46,13 @@ public final class NetworkJson {
       throw new PermissionDeniedException(
           "cannot downgrade network scope for overlay networks: they span the swarm");
     }
-    fields.only("Scope", "swarm");
+    fields.requireOneOf("Scope", "swarm");
     fields.maybeFlag("CheckDuplicate"); // This field is ignored, because names are always unique.
-    fields.refuse(
+    fields.rejectIfSet(
         "ConfigOnly",
         "this option applies only to networks of a single node; create the network directly on that"
             + " node's Docker Engine");
-    fields.refuse(
+    fields.rejectIfSet(
         "ConfigFrom",
         "this option applies only to networks of a single node; create the network directly on that"
             + " node's Docker Engine");
@@ -74,7 +74,7 @@ public final class NetworkJson {
   }
 
   private static List<IpPool> pools(Fields ipam) {
-    ipam.only("Driver", "default");
+    ipam.requireOneOf("Driver", "default");
     ipam.ignore("Options", "the swarm's built-in IPAM driver has no options");
     return ipam.objects("Config", NetworkJson::pool);
   }
@@ -157,7 +157,7 @@ public final class NetworkJson {
   public static void addContainers(ObjectNode node, Network network, List<Task> tasks, View view) {
     ObjectNode containers = node.putObject("Containers");
     for (Task task : tasks) {
-      for (TaskPlace place : TaskPlace.of(task, view)) {
+      for (TaskAttachment place : TaskAttachment.of(task, view)) {
         if (place.isOn(network) && task.state() == TaskState.RUNNING) {
           containers
               .putObject(containerOf(task, view))
@@ -204,7 +204,7 @@ public final class NetworkJson {
       ArrayNode tasks = Json.array();
       for (Task task : view.tasksOf(service.id())) {
         Node host = task.nodeId() == null ? null : view.node(task.nodeId());
-        for (TaskPlace place : TaskPlace.of(task, view)) {
+        for (TaskAttachment place : TaskAttachment.of(task, view)) {
           if (place.isOn(network) && host != null && task.holdsNode()) {
             tasks
                 .addObject()

@@ -40,7 +40,9 @@ public final class PayloadJson {
   }
 
   private static Payload data(Fields fields, @Nullable Payload present) {
-    return present != null && !fields.says("Data") ? present : new Payload(fields.base64("Data"));
+    return present != null && !fields.hasValue("Data")
+        ? present
+        : new Payload(fields.base64("Data"));
   }
 
   private static boolean templated(Fields fields) {

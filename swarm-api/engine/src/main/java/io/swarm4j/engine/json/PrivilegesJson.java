@@ -28,7 +28,7 @@ final class PrivilegesJson {
 
   /** Parses {@code Privileges} into a list of security options. */
   static List<String> read(Fields fields) {
-    fields.refuse(
+    fields.rejectIfSet(
         "CredentialSpec",
         "credential specs apply only to Windows containers, which no runtime supports; remove the"
             + " field");

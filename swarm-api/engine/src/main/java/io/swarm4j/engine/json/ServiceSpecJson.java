@@ -37,7 +37,7 @@ public final class ServiceSpecJson {
    * @throws io.swarm4j.model.InvalidSpecException with the faults of all parts of the spec
    */
   public static ServiceSpec read(Fields fields, @Nullable ServiceSpec present, State state) {
-    return fields.whole(all -> parts(all, present, state));
+    return fields.readCollectingFaults(all -> parts(all, present, state));
   }
 
   @SuppressWarnings("NullAway") // Builders of other modules do not declare nullable parameters.
@@ -82,13 +82,13 @@ public final class ServiceSpecJson {
     if (here) {
       spec.task(spec.task().withNetworks(networks));
     }
-    return spec.leftOut(LeftOut.of(fields)).build();
+    return spec.leftOut(OmittedFields.of(fields)).build();
   }
 
   private static ServiceMode mode(Fields fields) {
     // Accepts and ignores the field Mode, in which the docker-java client also sends the mode as a
     // string.
-    fields.only("Mode", "REPLICATED", "GLOBAL");
+    fields.requireOneOf("Mode", "REPLICATED", "GLOBAL");
     ServiceMode replicated =
         fields.object(
             "Replicated",
@@ -152,7 +152,7 @@ public final class ServiceSpecJson {
       }
     }
     node.set("EndpointSpec", EndpointJson.spec(spec.endpoint()));
-    LeftOut.removeFrom(node, spec);
+    OmittedFields.removeFrom(node, spec);
     return node;
   }
 

@@ -40,7 +40,7 @@ public final class ServiceTexts {
    * @param counts whether to add the task counts of each service as {@code ServiceStatus}
    */
   public synchronized byte[] list(List<Service> services, boolean counts, View view) {
-    forget(view);
+    evictStaleEntries(view);
     ByteArrayBuilder out = new ByteArrayBuilder(1 << 12);
     out.append('[');
     Iterator<Service> rest = services.iterator();
@@ -75,7 +75,7 @@ public final class ServiceTexts {
    * Evicts the entries of removed services. If any network, secret or config has changed, the whole
    * cache is cleared, because the cached JSON contains their ids.
    */
-  private void forget(View view) {
+  private void evictStaleEntries(View view) {
     View former = writtenFor.get();
     if (former == null || !view.sharesReferencesWith(former)) {
       texts = new HashMap<>();

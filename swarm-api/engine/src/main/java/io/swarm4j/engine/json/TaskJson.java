@@ -61,7 +61,7 @@ public final class TaskJson {
     node.put("DesiredState", task.desiredState().text());
     if (!task.attachments().isEmpty()) {
       ArrayNode attachments = node.putArray("NetworksAttachments");
-      TaskPlace.of(task, view).forEach(place -> attachments.add(attachment(place)));
+      TaskAttachment.of(task, view).forEach(place -> attachments.add(attachment(place)));
     }
     if (!task.assigned().isEmpty()) {
       node.set("GenericResources", ResourcesJson.generic(task.assigned()));
@@ -100,10 +100,10 @@ public final class TaskJson {
   }
 
   private ObjectNode spec(ServiceSpec service) {
-    return LeftOut.removeFromTask(TaskSpecJson.write(service.task(), false, view), service);
+    return OmittedFields.removeFromTask(TaskSpecJson.write(service.task(), false, view), service);
   }
 
-  private ObjectNode attachment(TaskPlace place) {
+  private ObjectNode attachment(TaskAttachment place) {
     ObjectNode node = Json.object();
     Network network = place.network();
     if (network != null) {

@@ -38,13 +38,13 @@ public final class TaskSpecJson {
             "LogDriver",
             driver -> new TaskSpec.LogDriver(driver.text("Name", ""), driver.map("Options"))));
     spec.forceUpdate(fields.number("ForceUpdate"));
-    fields.refuse(
+    fields.rejectIfSet(
         "PluginSpec",
         "install plugins on the Docker Engine of each node with docker plugin install");
-    fields.refuse(
+    fields.rejectIfSet(
         "NetworkAttachmentSpec",
         "this field is internal to Docker, which also rejects it; remove the field");
-    fields.only("Runtime", "container");
+    fields.requireOneOf("Runtime", "container");
     return spec.build();
   }
 

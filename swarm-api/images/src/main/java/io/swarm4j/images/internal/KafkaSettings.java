@@ -35,7 +35,7 @@ final class KafkaSettings {
    * The {@code KAFKA_*} variables that configure the image's start scripts and are not broker
    * settings.
    */
-  private static final Set<String> OF_SCRIPTS =
+  private static final Set<String> SCRIPT_VARIABLES =
       Set.of(
           "KAFKA_VERSION",
           "KAFKA_CREATE_TOPICS",
@@ -95,7 +95,7 @@ final class KafkaSettings {
   private static void addVariables(Properties settings, Map<String, String> env) {
     env.forEach(
         (name, value) -> {
-          if (name.startsWith(PREFIX) && !OF_SCRIPTS.contains(name)) {
+          if (name.startsWith(PREFIX) && !SCRIPT_VARIABLES.contains(name)) {
             settings.put(key(name), value);
           }
         });

@@ -219,7 +219,7 @@ public record AddressSelection(
     } else if (usable.size() <= 1) {
       return usable.isEmpty() ? LOOPBACK : usable.get(0);
     } else if (!managers.isEmpty()) {
-      return Objects.requireNonNullElse(host.toward(managers), usable.get(0));
+      return Objects.requireNonNullElse(host.sourceAddressToward(managers), usable.get(0));
     }
     throw new InvalidSpecException(
         List.of(

@@ -35,8 +35,8 @@ final class AddressWatch {
   private final Supplier<HostAddresses> host;
   private final Predicate<String> surelyHas;
   private final Consumer<AddressSelection> moved;
-  private final Set<String> had = new HashSet<>();
-  private AddressSelection places;
+  private final Set<String> seenAddresses = new HashSet<>();
+  private AddressSelection selection;
   private boolean missedBefore;
   private int skipped = MAX_SKIPPED;
   private volatile List<String> troubles = List.of();
@@ -51,13 +51,13 @@ final class AddressWatch {
    */
   AddressWatch(
       String node,
-      AddressSelection places,
+      AddressSelection selection,
       Loop loop,
       Supplier<HostAddresses> host,
       Predicate<String> surelyHas,
       Consumer<AddressSelection> moved) {
     this.node = node;
-    this.places = places;
+    this.selection = selection;
     this.loop = loop;
     this.host = host;
     this.surelyHas = surelyHas;
@@ -79,7 +79,7 @@ final class AddressWatch {
   }
 
   private Stream<String> inUse() {
-    NodeAddresses all = places.inUse();
+    NodeAddresses all = selection.inUse();
     return Stream.of(all.advertisedHost(), all.dataAddress(), all.listener().host())
         .filter(Objects::nonNull)
         .distinct();
@@ -89,7 +89,7 @@ final class AddressWatch {
     loop.schedule(PERIOD, this::check);
     if (!missedBefore
         && skipped < MAX_SKIPPED
-        && inUse().filter(had::contains).allMatch(surelyHas)) {
+        && inUse().filter(seenAddresses::contains).allMatch(surelyHas)) {
       skipped++;
       return;
     }
@@ -108,16 +108,16 @@ final class AddressWatch {
     boolean lasts = misses && missedBefore;
     missedBefore = misses;
     if (lasts) {
-      AddressSelection now = places.follow(present);
-      if (!now.inUse().equals(places.inUse())) {
+      AddressSelection now = selection.follow(present);
+      if (!now.inUse().equals(selection.inUse())) {
         List<String> before = inUse().toList();
         moved.accept(now);
-        places = now;
+        selection = now;
         LOG.info("the addresses of this node have changed from {} to {}", before, inUse().toList());
       }
     }
     List<String> found =
-        lasts ? lost(present).stream().map(each -> sentence(each, present)).toList() : List.of();
+        lasts ? lost(present).stream().map(each -> lossMessage(each, present)).toList() : List.of();
     found.stream().filter(each -> !troubles.contains(each)).forEach(LOG::warn);
     troubles = found;
   }
@@ -127,12 +127,12 @@ final class AddressWatch {
    * was never on an interface does not count, because NAT may forward it to the host.
    */
   private List<String> lost(HostAddresses present) {
-    inUse().filter(present::has).forEach(had::add);
-    return inUse().filter(each -> had.contains(each) && !present.has(each)).toList();
+    inUse().filter(present::has).forEach(seenAddresses::add);
+    return inUse().filter(each -> seenAddresses.contains(each) && !present.has(each)).toList();
   }
 
-  private String sentence(String address, HostAddresses present) {
-    NodeAddresses all = places.inUse();
+  private String lossMessage(String address, HostAddresses present) {
+    NodeAddresses all = selection.inUse();
     String setting;
     if (address.equals(all.listener().host())) {
       setting = "listen";

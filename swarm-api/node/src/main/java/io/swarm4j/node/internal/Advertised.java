@@ -24,7 +24,7 @@ public final class Advertised {
    * Returns the local address behind an advertise address that is translated by NAT, or null if it
    * is unknown. The result is the source address of this host's route to {@code translated}.
    */
-  public static @Nullable String behind(String translated) {
+  public static @Nullable String localAddressBehind(String translated) {
     return HostAddresses.source(new HostPort(translated, HostPort.DEFAULT_PORT));
   }
 }

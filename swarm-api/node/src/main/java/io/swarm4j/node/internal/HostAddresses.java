@@ -132,7 +132,7 @@ record HostAddresses(
    * Returns the source address of the route to the first peer that has a route, or null if no peer
    * has a route.
    */
-  @Nullable String toward(List<String> peers) {
+  @Nullable String sourceAddressToward(List<String> peers) {
     for (String peer : peers) {
       String source = routes.apply(HostPort.parse(peer));
       if (source != null) {

@@ -178,7 +178,7 @@ public final class ManagerPart implements AutoCloseable {
     manager = assembly.manager();
     reads = new ReadBarrier(manager, this::barrier);
     early = new EarlyCalls(manager, () -> self.equals(group.leader()));
-    group.admitBy(manager);
+    group.authorizePeersWith(manager);
 
     manager.store().onLeadership(new LeadershipChanges());
 
@@ -196,7 +196,7 @@ public final class ManagerPart implements AutoCloseable {
                 settings.time()),
             group::invitation);
     networkState = new NetworkStatePublisher(manager.loop(), this::view);
-    sessions = new SessionCalls(manager, networkState, self, incarnation, this::welcome);
+    sessions = new SessionCalls(manager, networkState, self, incarnation, this::sendInitialState);
     autolock =
         new AutolockReconciler(
             manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
@@ -214,7 +214,7 @@ public final class ManagerPart implements AutoCloseable {
           dataPlane == null ? () -> null : dataPlane::plane);
     }
     Loop loop = resources.own(settings.time().newLoop("swarm-" + name + "-withdrawals"));
-    NodeNetworks planes = new NodeNetworks(loop, this::view, ManagerNetwork.FOLLOWED_AFTER);
+    NodeNetworks planes = new NodeNetworks(loop, this::view, ManagerNetwork.PROPAGATION_DELAY);
     planes.add(name, ofRuntime);
     return planes.survey();
   }
@@ -228,7 +228,7 @@ public final class ManagerPart implements AutoCloseable {
       ManagerClient client,
       KnownManagers known,
       @Nullable MeetService members) {
-    PeerSearch peers = new PeerSearch(client, known, group, this::whereabouts, this::isLeaderless);
+    PeerSearch peers = new PeerSearch(client, known, group, this::ownAddresses, this::isLeaderless);
     AdmissionChain chain =
         resources.own(
             new AdmissionChain(MemberNode.engineOptions(settings, audit), network, manager.loop()));
@@ -271,7 +271,7 @@ public final class ManagerPart implements AutoCloseable {
     Node node = view().node(self);
     Node.ManagerStatus status = node == null ? null : node.manager();
     return status != null
-        && whereabouts().equals(new ManageRequest(status.address(), status.raft()));
+        && ownAddresses().equals(new ManageRequest(status.address(), status.raft()));
   }
 
   /** Replays the log and starts following it. Call this method after {@link #listen}. */
@@ -292,7 +292,7 @@ public final class ManagerPart implements AutoCloseable {
    * Returns this manager's node API address and Raft address. The addresses are valid after {@link
    * #listen}.
    */
-  public ManageRequest whereabouts() {
+  public ManageRequest ownAddresses() {
     return new ManageRequest(address.toString(), group.address().toString());
   }
 
@@ -300,7 +300,7 @@ public final class ManagerPart implements AutoCloseable {
    * Returns whether this manager currently knows of a Raft leader. If it does, the leader can reach
    * this manager.
    */
-  boolean isSpokenTo() {
+  boolean hasKnownLeader() {
     return group.leader() != null;
   }
 
@@ -417,7 +417,8 @@ public final class ManagerPart implements AutoCloseable {
     }
     Node.ManagerStatus known = Objects.requireNonNull(node.manager());
     boolean reachable =
-        node.status().state() == Node.NodeState.READY && group.answering().contains(node.id());
+        node.status().state() == Node.NodeState.READY
+            && group.reachableManagers().contains(node.id());
     return new Node.ManagerStatus(false, reachable, known.address(), known.raft());
   }
 
@@ -459,14 +460,14 @@ public final class ManagerPart implements AutoCloseable {
    * because the node may have missed changes. A node whose role has changed is also asked to renew
    * its certificate.
    */
-  private void welcome(SessionCalls.Call call) {
+  private void sendInitialState(SessionCalls.Call call) {
     View view = view();
-    call.say(managers);
+    call.send(managers);
     Node node = view.node(call.node().node());
     boolean changedRole = node != null && node.role() != call.node().role();
     Authority authority = view.cluster().authority();
     if (authority != null) {
-      call.say(new FromManager.Trusts(roots(authority), changedRole));
+      call.send(new FromManager.Trusts(roots(authority), changedRole));
     }
   }
 
@@ -484,7 +485,7 @@ public final class ManagerPart implements AutoCloseable {
     Authority authority = view().cluster().authority();
     if (authority != null) {
       FromManager.Trusts news = new FromManager.Trusts(roots(authority), true);
-      sessions.tell(node, news);
+      sessions.sendTo(node, news);
       if (node.equals(self)) {
         toSelf.accept(news);
       }
@@ -518,7 +519,7 @@ public final class ManagerPart implements AutoCloseable {
     toSelf.accept(news);
     if (!news.equals(managers)) {
       managers = news;
-      sessions.tellAll(news);
+      sessions.sendToAll(news);
     }
   }
 
@@ -557,7 +558,7 @@ public final class ManagerPart implements AutoCloseable {
   private void learnPeer(NodeId id, String raft) {
     if (group.learn(id, raft)) {
       try {
-        work.execute(group::remember);
+        work.execute(group::saveAddresses);
       } catch (RejectedExecutionException closing) {
         LOG.debug(
             "the address of manager {} was not saved, because this manager is shutting down", id);
@@ -609,7 +610,7 @@ public final class ManagerPart implements AutoCloseable {
           && change.before() instanceof Cluster before
           && !rootsEqual(before.authority(), after.authority())) {
         FromManager.Trusts news = new FromManager.Trusts(roots(after.authority()), false);
-        sessions.tellAll(news);
+        sessions.sendToAll(news);
         toSelf.accept(news);
       }
     }
@@ -689,7 +690,7 @@ public final class ManagerPart implements AutoCloseable {
 
     @Override
     public @Nullable Metadata redirect() {
-      return manager.isLeading() ? null : GrpcErrors.leadTo(leader());
+      return manager.isLeading() ? null : GrpcErrors.redirectTo(leader());
     }
 
     @Override

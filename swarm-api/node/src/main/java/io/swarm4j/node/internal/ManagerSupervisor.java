@@ -26,7 +26,7 @@ final class ManagerSupervisor {
   static final Duration ANNOUNCE_RETRY = Duration.ofSeconds(1);
 
   /** How long a joining manager waits for the leader's first Raft message. */
-  private static final Duration SILENCE_LIMIT = Duration.ofSeconds(20);
+  private static final Duration FIRST_CONTACT_TIMEOUT = Duration.ofSeconds(20);
 
   /**
    * How long a joining manager may take to catch up with the log after the leader has contacted it.
@@ -56,8 +56,8 @@ final class ManagerSupervisor {
    * Blocks until the leader has added the manager to the Raft group. The timeout is extended once
    * the leader has contacted the manager, because copying the log can take long.
    */
-  void takePart(ManagerPart part) {
-    Duration limit = SILENCE_LIMIT;
+  void awaitGroupMembership(ManagerPart part) {
+    Duration limit = FIRST_CONTACT_TIMEOUT;
     while (true) {
       try {
         Joining.await(announce(part, limit));
@@ -66,10 +66,10 @@ final class ManagerSupervisor {
         if (calls.isClosed()) {
           throw late;
         }
-        if (limit.equals(CATCH_UP_LIMIT) || !part.isSpokenTo()) {
+        if (limit.equals(CATCH_UP_LIMIT) || !part.hasKnownLeader()) {
           throw new UnavailableException(
               "this node cannot be a manager at "
-                  + part.whereabouts().raft()
+                  + part.ownAddresses().raft()
                   + ", the address at which the other managers must reach it: "
                   + late.getMessage(),
               late);
@@ -84,17 +84,17 @@ final class ManagerSupervisor {
    * addresses.
    */
   private CompletionStage<Done> announce(ManagerPart part, Duration limit) {
-    return calls.call(NodeProtocol.MANAGE, part.whereabouts(), limit);
+    return calls.call(NodeProtocol.MANAGE, part.ownAddresses(), limit);
   }
 
-  void announceUntilHeard(ManagerPart part) {
+  void announceUntilAccepted(ManagerPart part) {
     if (part.manager().isLeading()) {
       if (!part.isRecorded()
           // Checks again later whether the state contains this manager's address. A leader records
           // its own address, but if it loses leadership first, it must announce the address to the
           // new leader.
           && node.manager() == part) {
-        agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilHeard(part));
+        agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilAccepted(part));
       }
       return;
     }
@@ -111,7 +111,7 @@ final class ManagerSupervisor {
                 LOG.warn(
                     "this manager has not joined the group of managers yet, and will retry: {}",
                     Waiting.cause(failure).getMessage());
-                agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilHeard(part));
+                agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilAccepted(part));
               }
             });
   }
@@ -124,7 +124,7 @@ final class ManagerSupervisor {
       // Deletes any Raft log that remains from an earlier period as a manager. That log is
       // obsolete, because the node was removed from the Raft group at the end of that period.
       directory.clearLog();
-      announceUntilHeard(node.enter(group));
+      announceUntilAccepted(node.enter(group));
       LOG.info("this node is a manager now");
     } catch (RuntimeException failed) {
       if (node.isClosed()) {

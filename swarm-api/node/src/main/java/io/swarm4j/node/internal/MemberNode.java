@@ -101,7 +101,7 @@ public final class MemberNode implements AutoCloseable {
   private static final Duration RENEW_LIMIT = Duration.ofSeconds(30);
 
   /** How long to wait for tasks to exit after they have been killed. */
-  private static final Duration LAST_STEPS = Duration.ofSeconds(2);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * How long a node that is its swarm's only manager waits to elect itself leader. After this time,
@@ -138,7 +138,7 @@ public final class MemberNode implements AutoCloseable {
    * Completes when this node's agent may start. A node that forms a cluster from a configured list
    * of managers waits until that cluster has formed. Any other node does not wait.
    */
-  private volatile CompletableFuture<@Nullable Void> inUse =
+  private volatile CompletableFuture<@Nullable Void> agentMayStart =
       CompletableFuture.completedFuture(null);
 
   private Consumer<@Nullable Host> hostListener = any -> {};
@@ -194,7 +194,7 @@ public final class MemberNode implements AutoCloseable {
                 agentLoop,
                 resources.own(time.newLoop(name + "-lease")),
                 time.newChance(),
-                overheard(orLocalLeader(remote)),
+                withClockSync(orLocalLeader(remote)),
                 names());
     tasks =
         resources.own(
@@ -212,7 +212,7 @@ public final class MemberNode implements AutoCloseable {
         resources.own(
             new WorkerPart(
                 () -> new Host(engineOptions(), watchLoop, local, local, plane), agentLoop, calls));
-    AddressSelection places = Objects.requireNonNull(directory.places());
+    AddressSelection places = Objects.requireNonNull(directory.addressSelection());
     addresses =
         new AddressWatch(
             settings.hostname(),
@@ -239,13 +239,13 @@ public final class MemberNode implements AutoCloseable {
       dataPlane.moveTo(settings);
     }
     String address =
-        address(settings.runtime().network(), Objects.requireNonNull(directory.memory()));
+        address(settings.runtime().network(), Objects.requireNonNull(directory.savedMembership()));
     agentLoop.execute(() -> tasks.moveTo(address));
     agent.moveTo(address);
     ManagerPart part = manager;
     if (part != null) {
       part.moveTo(Advertised.address(settings, 0).host());
-      supervisor.announceUntilHeard(part);
+      supervisor.announceUntilAccepted(part);
     }
   }
 
@@ -286,13 +286,13 @@ public final class MemberNode implements AutoCloseable {
    * leader's messages. The manager synchronizes its clock with the swarm-wide time in the leader's
    * heartbeat responses.
    */
-  private Managers overheard(Managers way) {
+  private Managers withClockSync(Managers way) {
     return (receiver, onClose) ->
         way.connect(
             message -> {
               ManagerPart part = manager;
               if (part != null) {
-                part.assembly().overhear(message);
+                part.assembly().syncClockFrom(message);
               }
               receiver.accept(message);
             },
@@ -358,7 +358,7 @@ public final class MemberNode implements AutoCloseable {
   /** Returns the address at which the tasks of this node are reached. */
   private String address(@Nullable NodeNetwork network, Memory memory) {
     if (network != null) {
-      return DataPlanes.place(network, settings);
+      return DataPlanes.configureDataPath(network, settings);
     }
     if (!memory.address().isEmpty()) {
       return memory.address();
@@ -404,7 +404,7 @@ public final class MemberNode implements AutoCloseable {
   public synchronized void shareWith(MeetService others, AuditTrail ofFacade) {
     members = others;
     audit = ofFacade;
-    inUse = new CompletableFuture<>();
+    agentMayStart = new CompletableFuture<>();
   }
 
   /**
@@ -418,7 +418,7 @@ public final class MemberNode implements AutoCloseable {
   public synchronized void formed(Consumer<@Nullable Host> listener) {
     hostListener = listener;
     listener.accept(host);
-    inUse.complete(null);
+    agentMayStart.complete(null);
   }
 
   /**
@@ -506,8 +506,8 @@ public final class MemberNode implements AutoCloseable {
    *
    * @throws UnavailableException if the leader does not admit the manager, or cannot reach it
    */
-  public void takePart(ManagerPart part) {
-    supervisor.takePart(part);
+  public void awaitGroupMembership(ManagerPart part) {
+    supervisor.awaitGroupMembership(part);
   }
 
   private SwarmOptions engineOptions() {
@@ -549,11 +549,11 @@ public final class MemberNode implements AutoCloseable {
     }
     ManagerPart part = manager;
     if (part == null || !part.isOnlyManager() || part.manager().isLeading()) {
-      meet(part);
+      connectToLeader(part);
       return;
     }
     CompletableFuture<@Nullable Void> first = new CompletableFuture<>();
-    Callbacks.thenRun(first, () -> meet(part));
+    Callbacks.thenRun(first, () -> connectToLeader(part));
     part.leads().thenRun(() -> agentLoop.execute(() -> first.complete(null)));
     agentLoop.schedule(ALONE_LIMIT, () -> first.complete(null));
   }
@@ -567,14 +567,14 @@ public final class MemberNode implements AutoCloseable {
    * Starts the agent. If the node was drained for its previous shutdown, asks the leader to make it
    * active again. If the node is a manager, also reports the manager's address to the leader.
    */
-  private void meet(@Nullable ManagerPart part) {
+  private void connectToLeader(@Nullable ManagerPart part) {
     if (closed) {
       return;
     }
-    Callbacks.thenRun(inUse, agent::start);
+    Callbacks.thenRun(agentMayStart, agent::start);
     endDrain();
     if (part != null) {
-      supervisor.announceUntilHeard(part);
+      supervisor.announceUntilAccepted(part);
     }
   }
 
@@ -732,7 +732,7 @@ public final class MemberNode implements AutoCloseable {
    * closes the agent.
    */
   public void endTasks(Duration limit) {
-    Duration most = limit.plus(LAST_STEPS);
+    Duration most = limit.plus(KILL_TIMEOUT);
     try {
       agent.shutDown(limit).toCompletableFuture().get(most.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException stubborn) {

@@ -235,7 +235,7 @@ public final class NodeDirectory implements AutoCloseable {
    * @return the membership data, or null if the node is not a member of a swarm
    * @throws StorageException if a file is missing or damaged
    */
-  public @Nullable Memory memory() {
+  public @Nullable Memory savedMembership() {
     Path file = path.resolve(STATE);
     if (!Files.exists(file)) {
       requireNoRemains();
@@ -265,7 +265,7 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /** Reads the node's saved addresses, or returns null if none are saved. */
-  @Nullable AddressSelection places() {
+  @Nullable AddressSelection addressSelection() {
     Path file = path.resolve(PLACES);
     if (!Files.exists(file)) {
       return null;
@@ -424,7 +424,7 @@ public final class NodeDirectory implements AutoCloseable {
    */
   public synchronized void update(UnaryOperator<Memory> change) {
     if (Files.exists(path.resolve(STATE))) {
-      Memory present = Objects.requireNonNull(memory());
+      Memory present = Objects.requireNonNull(savedMembership());
       Memory changed = change.apply(present);
       if (!changed.equals(present)) {
         save(changed);

@@ -25,8 +25,8 @@ public final class Relocation {
    */
   public static NodeAddresses atStart(
       NodeDirectory directory, NodeAddresses configured, List<String> managers) {
-    Memory memory = Objects.requireNonNull(directory.memory());
-    AddressSelection stored = directory.places();
+    Memory memory = Objects.requireNonNull(directory.savedMembership());
+    AddressSelection stored = directory.addressSelection();
     AddressSelection before = stored == null ? AddressSelection.of(configured) : stored;
     if (!memory.raft().isEmpty()) {
       before = before.foundAt(HostPort.parse(memory.raft()).host());

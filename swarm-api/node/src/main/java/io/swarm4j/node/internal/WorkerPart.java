@@ -74,7 +74,7 @@ public final class WorkerPart implements AutoCloseable {
    * asynchronous, and is retried until the leader is reachable.
    */
   public void identify(Guests.Identity identity) {
-    tell(NodeProtocol.IDENTIFY, identity);
+    callUntilDelivered(NodeProtocol.IDENTIFY, identity);
   }
 
   /**
@@ -82,10 +82,10 @@ public final class WorkerPart implements AutoCloseable {
    * retried until the leader is reachable.
    */
   public void detach(ServiceId service) {
-    tell(NodeProtocol.DETACH, new DetachRequest(service));
+    callUntilDelivered(NodeProtocol.DETACH, new DetachRequest(service));
   }
 
-  private <T> void tell(MethodDescriptor<T, Done> method, T request) {
+  private <T> void callUntilDelivered(MethodDescriptor<T, Done> method, T request) {
     calls
         .call(method, request, TELL_LIMIT)
         .whenComplete(
@@ -93,7 +93,7 @@ public final class WorkerPart implements AutoCloseable {
               if (failure != null
                   && Waiting.cause(failure) instanceof UnavailableException
                   && !calls.isClosed()) {
-                loop.schedule(RETRY, () -> tell(method, request));
+                loop.schedule(RETRY, () -> callUntilDelivered(method, request));
               }
             });
   }

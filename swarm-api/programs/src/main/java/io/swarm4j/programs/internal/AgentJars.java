@@ -50,7 +50,7 @@ final class AgentJars {
    * The agent jars that have been built, keyed by Java home. A jar depends only on the JDK, and
    * building it takes about as long as starting a JVM.
    */
-  private static final Map<Path, byte[]> MADE = new HashMap<>();
+  private static final Map<Path, byte[]> JARS_BY_JAVA_HOME = new HashMap<>();
 
   private AgentJars() {}
 
@@ -60,10 +60,10 @@ final class AgentJars {
    * @throws IOException if the agent does not support that JDK; the message gives the reason
    */
   static synchronized byte[] forJdk(Path home) throws IOException {
-    byte[] jar = MADE.get(home);
+    byte[] jar = JARS_BY_JAVA_HOME.get(home);
     if (jar == null) {
       jar = pack(instrument(home));
-      MADE.put(home, jar);
+      JARS_BY_JAVA_HOME.put(home, jar);
     }
     return jar;
   }

@@ -33,14 +33,14 @@ final class AgentServer implements AutoCloseable {
 
   private final TaskNetwork network;
   private final TaskSockets sockets;
-  private final FurtherAddresses further;
+  private final SecondaryAddressForwarder further;
   private final String token;
   private @Nullable InetSocketAddress nameServer;
 
   AgentServer(TaskNetwork network, Time time) {
     this.network = network;
     this.sockets = new TaskSockets(time);
-    this.further = new FurtherAddresses(network, sockets);
+    this.further = new SecondaryAddressForwarder(network, sockets);
     Chance chance = Chance.secure();
     this.token =
         HexFormat.of().toHexDigits(chance.nextLong())
@@ -96,7 +96,7 @@ final class AgentServer implements AutoCloseable {
               .map(Ip::toString)
               .collect(Collectors.joining(" "));
       case Parent.NAME -> network.nameOf(ip(words[0]));
-      case Parent.PLACE -> "" + network.place(Integer.parseInt(words[0]));
+      case Parent.PLACE -> "" + network.reservedMachinePort(Integer.parseInt(words[0]));
       case Parent.BOUND ->
           bound(
               Integer.parseInt(words[0]),

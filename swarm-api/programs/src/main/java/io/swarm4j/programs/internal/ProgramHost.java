@@ -16,7 +16,7 @@ import java.util.Map;
  */
 record ProgramHost(
     Time time,
-    Guard guard,
+    Watchdog guard,
     ShortPaths shortPaths,
     Map<Ip, TaskNetwork> peers,
     SlotDisks disks,

@@ -179,7 +179,8 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
     OfNode(Time time, List<Path> folders, Path first) {
       this.folders = folders;
       this.first = first;
-      this.host = new ProgramHost(time, new Guard(), new ShortPaths(), peers, disks(), mountPoints);
+      this.host =
+          new ProgramHost(time, new Watchdog(), new ShortPaths(), peers, disks(), mountPoints);
     }
 
     @Override

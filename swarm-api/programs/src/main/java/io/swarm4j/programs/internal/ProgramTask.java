@@ -56,7 +56,7 @@ final class ProgramTask implements TaskExtension {
   /** The difference between a class file's major version and the corresponding Java version. */
   static final int CLASS_FILE_OFFSET = 44;
 
-  private static final String TELL_ADDRESS =
+  private static final String LISTEN_ADDRESS_ADVICE =
       "configure the program to listen on ${address} and ${port}, since tasks share this machine";
 
   private static final String DAEMON =
@@ -74,7 +74,7 @@ final class ProgramTask implements TaskExtension {
    * The time within which a program's exit counts as a failure, even with exit code 0. This applies
    * only if the program has no ports and its service always restarts it.
    */
-  private static final Duration AT_ONCE = Duration.ofSeconds(10);
+  private static final Duration MIN_RUN_TIME = Duration.ofSeconds(10);
 
   private final TaskContext context;
   private final ProgramHost host;
@@ -92,7 +92,7 @@ final class ProgramTask implements TaskExtension {
    * These are the host's {@code PATH} and the paths of the image's executables. Other paths below
    * the target of a mount are translated to the mount's real location.
    */
-  private final Set<String> ofMachine = new HashSet<>();
+  private final Set<String> hostPaths = new HashSet<>();
 
   private final TaskNetwork network;
 
@@ -112,11 +112,11 @@ final class ProgramTask implements TaskExtension {
   private volatile boolean evicted;
   private volatile boolean losesDisk;
   private volatile @Nullable Process leader;
-  private volatile @Nullable String verdict;
+  private volatile @Nullable String killReason;
   private volatile boolean listened;
   private volatile Instant start = Instant.MIN;
   private Instant nextReport = Instant.MAX;
-  private Duration patience = INITIAL_TIMEOUT;
+  private Duration reportInterval = INITIAL_TIMEOUT;
   private String reported = "";
 
   /**
@@ -155,11 +155,11 @@ final class ProgramTask implements TaskExtension {
       host.shortPaths().release(temporary);
       throw unfit;
     }
-    ofMachine.add(System.getenv("PATH"));
+    hostPaths.add(System.getenv("PATH"));
     Stream.concat(Stream.of(image), image.commands().values().stream())
         .flatMap(program -> Stream.of(program.words().get(0), JavaCommand.words(program).get(0)))
         .filter(word -> word.startsWith("/") && Files.exists(Path.of(word)))
-        .forEach(ofMachine::add);
+        .forEach(hostPaths::add);
     this.network = new TaskNetwork(context, invocation.program().externalNames(), host.peers());
     this.agent = invocation.isJava() || commands.hasJava() ? new AgentServer(network, time) : null;
     // Ports that the image declares suggest that the task is a server. Ignore them for a Compose
@@ -248,7 +248,7 @@ final class ProgramTask implements TaskExtension {
 
   private synchronized void evict() {
     evicted = true;
-    verdict = "the task was killed, because its successor needs its data";
+    killReason = "the task was killed, because its successor needs its data";
     Process process = leader;
     if (process != null) {
       process.destroyForcibly();
@@ -322,7 +322,7 @@ final class ProgramTask implements TaskExtension {
   public String expand(String text, Map<String, String> env) {
     String own =
         ComposeProject.includes(context.service()) ? DeveloperTools.onOwnAddress(text) : text;
-    return ofMachine.contains(text) ? text : paths().expand(own, env);
+    return hostPaths.contains(text) ? text : paths().expand(own, env);
   }
 
   @Override
@@ -340,7 +340,7 @@ final class ProgramTask implements TaskExtension {
     host.guard().add(started.pid(), limit);
     leader = started;
     start = time.now();
-    nextReport = start.plus(patience);
+    nextReport = start.plus(reportInterval);
     if (evicted) {
       evict();
     }
@@ -378,14 +378,14 @@ final class ProgramTask implements TaskExtension {
       return false;
     }
     WildcardListeners listeners = WildcardListeners.on(place.getPort());
-    if (!listeners.sockets().isEmpty() && listeners.areOf(process)) {
-      verdict =
+    if (!listeners.sockets().isEmpty() && listeners.belongTo(process)) {
+      killReason =
           "the program listens on port "
               + place.getPort()
               + " of the wildcard address"
               + (!invocation.isJava() ? "" : " with native code, which the Java agent does not see")
               + ": "
-              + TELL_ADDRESS;
+              + LISTEN_ADDRESS_ADVICE;
       process.destroyForcibly();
     }
     return !listeners.sockets().isEmpty();
@@ -395,7 +395,7 @@ final class ProgramTask implements TaskExtension {
     if (time.now().isBefore(nextReport)) {
       return;
     }
-    nextReport = time.now().plus(patience);
+    nextReport = time.now().plus(reportInterval);
     List<Integer> others = network.ports();
     String text =
         (others.isEmpty() ? "" : "the program has opened the ports " + others + ", and ")
@@ -403,7 +403,7 @@ final class ProgramTask implements TaskExtension {
     // Report only changes, because each report is a write to the cluster state.
     if (!text.equals(reported)) {
       reported = text;
-      patience = patience.multipliedBy(2);
+      reportInterval = reportInterval.multipliedBy(2);
       progress.accept(new Reason.AwaitingHealth(text));
     }
   }
@@ -422,7 +422,7 @@ final class ProgramTask implements TaskExtension {
   public Exit explain(Exit exit, boolean abandoned) {
     boolean early = serves && !listened && network.ports().isEmpty();
     boolean job = context.service().mode().isJob();
-    boolean soon = time.now().isBefore(start.plus(AT_ONCE));
+    boolean soon = time.now().isBefore(start.plus(MIN_RUN_TIME));
     boolean atOnce = !serves && !job && restartsAlways() && soon;
     boolean daemon =
         abandoned
@@ -447,7 +447,7 @@ final class ProgramTask implements TaskExtension {
   }
 
   private String cause(String lines, boolean early) {
-    String known = verdict;
+    String known = killReason;
     Matcher newer = NEWER_JAVA.matcher(lines);
     if (known != null) {
       return known;
@@ -465,7 +465,7 @@ final class ProgramTask implements TaskExtension {
         && lines.toLowerCase(Locale.ROOT).matches("(?s).*(already in use|eaddrinuse).*")) {
       return !invocation.isJava()
           ? "the program's port is taken, which happens if the program binds the wildcard address: "
-              + TELL_ADDRESS
+              + LISTEN_ADDRESS_ADVICE
           : "the program's port is taken: stop the other program on this machine that listens on"
               + " the port";
     }

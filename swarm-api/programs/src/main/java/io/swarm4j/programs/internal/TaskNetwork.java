@@ -220,7 +220,7 @@ final class TaskNetwork {
    * Returns the real port on this machine that is reserved for a port that the task listens on, or
    * 0 if none is reserved. Ports are mapped in this way only if all tasks share one address.
    */
-  int place(int port) {
+  int reservedMachinePort(int port) {
     InetSocketAddress chosen = shared == null ? null : shared.find(address(), port);
     return chosen == null ? 0 : chosen.getPort();
   }
@@ -243,7 +243,7 @@ final class TaskNetwork {
         peers.values().forEach(former -> former.datagramPorts.remove(machinePort));
         datagramPorts.put(machinePort, port);
       }
-      if (serves || port != machinePort || place(port) == 0) {
+      if (serves || port != machinePort || reservedMachinePort(port) == 0) {
         shared.opened(addresses, port, machinePort);
       }
     }

@@ -40,11 +40,12 @@ record WildcardListeners(List<String> sockets) {
    * Returns whether the given process or one of its descendants owns one of the listening sockets
    * that {@link #on} found.
    */
-  boolean areOf(Process leader) {
-    return Stream.concat(Stream.of(leader.toHandle()), leader.descendants()).anyMatch(this::areOf);
+  boolean belongTo(Process leader) {
+    return Stream.concat(Stream.of(leader.toHandle()), leader.descendants())
+        .anyMatch(this::belongTo);
   }
 
-  private boolean areOf(ProcessHandle process) {
+  private boolean belongTo(ProcessHandle process) {
     try (Stream<Path> links = Files.list(Path.of("/proc/" + process.pid() + "/fd"))) {
       return links.anyMatch(this::isOne);
     } catch (IOException | UncheckedIOException ended) {

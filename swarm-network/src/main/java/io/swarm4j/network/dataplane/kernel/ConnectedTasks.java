@@ -73,13 +73,13 @@ final class ConnectedTasks {
     loop.execute(
         () -> {
           CompletableFuture<Void> shared =
-              contains(task) ? NOW : awaited.computeIfAbsent(task, this::withinPatience);
+              contains(task) ? NOW : awaited.computeIfAbsent(task, this::newWaitWithTimeout);
           Callbacks.thenRun(shared, () -> done.complete(null));
         });
     return done;
   }
 
-  private CompletableFuture<Void> withinPatience(TaskId task) {
+  private CompletableFuture<Void> newWaitWithTimeout(TaskId task) {
     loop.schedule(TIMEOUT, () -> release(task));
     return new CompletableFuture<>();
   }

@@ -16,15 +16,15 @@ import java.util.stream.Collectors;
  * first set has had its queries dropped.
  */
 final class DroppedQueries {
-  private static final String ASKED = "asked";
-  private static final String HEARD = "heard";
+  private static final String SEEN_BEFORE_FILTERS = "asked";
+  private static final String SEEN_AFTER_FILTERS = "heard";
 
   /**
    * The names of the two nftables sets that record the bridges from which DNS queries arrive, one
    * before and one after the host's firewall. The kernel adds and expires their elements
    * automatically.
    */
-  static final Set<String> SETS = Set.of(ASKED, HEARD);
+  static final Set<String> SETS = Set.of(SEEN_BEFORE_FILTERS, SEEN_AFTER_FILTERS);
 
   private static final int BEFORE_FILTERS = -1000;
   private static final int BEHIND_FILTERS = 1000;
@@ -37,11 +37,11 @@ final class DroppedQueries {
    * chains and one after them.
    */
   static List<String> create() {
-    List<String> commands = new ArrayList<>(note(ASKED, BEFORE_FILTERS, 60));
+    List<String> commands = new ArrayList<>(note(SEEN_BEFORE_FILTERS, BEFORE_FILTERS, 60));
     // Entries in the HEARD set expire one second later than those in the ASKED set. A query that
     // passed the firewall therefore never appears only in ASKED, where it would look like a dropped
     // query.
-    commands.addAll(note(HEARD, BEHIND_FILTERS, 61));
+    commands.addAll(note(SEEN_AFTER_FILTERS, BEHIND_FILTERS, 61));
     return commands;
   }
 
@@ -63,8 +63,8 @@ final class DroppedQueries {
    *     set's name
    */
   static List<Difference> differences(Map<String, Map<String, String>> table) {
-    Set<String> dropped = bridges(table, ASKED);
-    dropped.removeAll(bridges(table, HEARD));
+    Set<String> dropped = bridges(table, SEEN_BEFORE_FILTERS);
+    dropped.removeAll(bridges(table, SEEN_AFTER_FILTERS));
     return dropped.stream()
         .map(
             bridge ->

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Prevents the swarm from opening a published port on which another program of the host already
  * listens. The forwarding rules would otherwise take that program's traffic. Only one thread may
- * call {@link #spare}, but any thread may call {@link #held}.
+ * call {@link #withoutForeignPorts}, but any thread may call {@link #held}.
  */
 final class ForeignPorts {
   private static final Ip LOCALHOST = Ip.v4(127, 0, 0, 1);
@@ -47,7 +47,7 @@ final class ForeignPorts {
    *
    * @param present the configuration that is currently applied, or null if there is none
    */
-  KernelConfig spare(KernelConfig wanted, @Nullable KernelConfig present) {
+  KernelConfig withoutForeignPorts(KernelConfig wanted, @Nullable KernelConfig present) {
     ListDifference<PublishedPort> ports =
         ListDifference.of(present == null ? List.of() : present.published(), wanted.published());
     Set<PublishedPort> open = withoutTargets(ports.gone());
@@ -66,11 +66,11 @@ final class ForeignPorts {
 
   private List<PublishedPort> lookUp(List<PublishedPort> ports, List<Overlay> overlays) {
     Set<Ip> own = overlays.stream().map(Overlay::address).collect(Collectors.toSet());
-    HostListeners listeners = host.get().awayFrom(own);
+    HostListeners listeners = host.get().excluding(own);
     ports.stream()
-        .filter(port -> port.bind() == null && listeners.hold(toLocalhost(port)))
+        .filter(port -> port.bind() == null && listeners.conflictsWith(toLocalhost(port)))
         .forEach(port -> heldAtLocalhost.add(port.withoutTargets()));
-    return ports.stream().filter(listeners::hold).toList();
+    return ports.stream().filter(listeners::conflictsWith).toList();
   }
 
   /**

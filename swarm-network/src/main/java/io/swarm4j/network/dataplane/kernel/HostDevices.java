@@ -49,7 +49,7 @@ final class HostDevices {
       Link bridge = present.remove(overlay.bridge());
       if (bridge == null) {
         ip.addAll(OverlayDevices.createBridge(overlay, overlay.mtu(mtu())));
-      } else if (!OverlayDevices.isPlaced(bridge, overlay)) {
+      } else if (!OverlayDevices.hasAddresses(bridge, overlay)) {
         ip.addAll(OverlayDevices.move(overlay));
       } else {
         if (!bridge.linkAddress().equals(OverlayDevices.linkAddress(overlay.address()))) {
@@ -68,7 +68,7 @@ final class HostDevices {
     ip.addAll(0, present.keySet().stream().map(name -> "link del " + name).toList());
     host.ip(ip);
     overlays.forEach(this::loosenRouting);
-    overlays.forEach(this::giveIpv6);
+    overlays.forEach(this::enableIpv6);
     for (Overlay overlay : overlays) {
       List<Remote> known = fresh.contains(overlay.vxlan()) ? List.of() : remotes(overlay);
       entries(OverlayDevices.changes(known, overlay));
@@ -100,11 +100,11 @@ final class HostDevices {
         host.ip(OverlayDevices.createBridge(overlay, mtu));
         host.ip(OverlayDevices.createVxlan(overlay, node, port, mtu));
         loosenRouting(overlay);
-        giveIpv6(overlay);
+        enableIpv6(overlay);
       } else if (!OverlayDevices.address(known).equals(OverlayDevices.address(overlay))
           || !OverlayDevices.ipv6(known).equals(OverlayDevices.ipv6(overlay))) {
         host.ip(OverlayDevices.move(overlay));
-        giveIpv6(overlay);
+        enableIpv6(overlay);
       }
       List<Remote> remotes = known == null ? List.of() : known.remotes();
       entries(OverlayDevices.changes(remotes, overlay));
@@ -129,7 +129,7 @@ final class HostDevices {
    * Adds the IPv6 address to the overlay's bridge, if the overlay has one. IPv6 is enabled
    * explicitly, because the host may disable it on new interfaces.
    */
-  private void giveIpv6(Overlay overlay) {
+  private void enableIpv6(Overlay overlay) {
     if (overlay.ipv6() != null) {
       for (String device : List.of(overlay.bridge(), overlay.vxlan())) {
         String setting = "/proc/sys/net/ipv6/conf/" + device + "/disable_ipv6";

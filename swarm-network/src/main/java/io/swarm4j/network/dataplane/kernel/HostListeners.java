@@ -70,7 +70,7 @@ record HostListeners(Set<Socket> sockets) {
    * Returns a copy without the sockets that are bound to one of the given addresses, on which the
    * swarm itself listens.
    */
-  HostListeners awayFrom(Set<Ip> addresses) {
+  HostListeners excluding(Set<Ip> addresses) {
     Set<Socket> others = new HashSet<>(sockets);
     others.removeIf(socket -> socket.address() != null && addresses.contains(socket.address()));
     return new HostListeners(others);
@@ -81,7 +81,7 @@ record HostListeners(Set<Socket> sockets) {
    * over. A socket that is bound to a loopback address does not conflict with a port that is
    * published on all addresses.
    */
-  boolean hold(PublishedPort port) {
+  boolean conflictsWith(PublishedPort port) {
     for (Socket socket : sockets) {
       if (socket.port() == port.port() && socket.protocol() == port.protocol()) {
         Ip at = socket.address();

@@ -49,7 +49,7 @@ final class HostRouting {
    * needs one process instead of six. The output is never parsed, only compared with earlier
    * output.
    */
-  private static final String GLANCE =
+  private static final String QUICK_LISTING =
       "rule show table "
           + TABLE
           + "\nroute show table main proto kernel\nroute show table "
@@ -60,8 +60,8 @@ final class HostRouting {
 
   /**
    * The input of the last successful routing check for each address family. It consists of the
-   * desired rules and routes, followed by the output of the {@link #GLANCE} commands. The full
-   * check is skipped while this text is unchanged.
+   * desired rules and routes, followed by the output of the {@link #QUICK_LISTING} commands. The
+   * full check is skipped while this text is unchanged.
    */
   private final Map<Family, String> agreed = new EnumMap<>(Family.class);
 
@@ -93,7 +93,8 @@ final class HostRouting {
       seen =
           wanted(family, overlays)
               + host.commands()
-                  .run(host.namespace().command("ip", option(family), "-batch", "-"), GLANCE);
+                  .run(
+                      host.namespace().command("ip", option(family), "-batch", "-"), QUICK_LISTING);
     } catch (KernelException noTable) {
       return put(family, overlays);
     }
@@ -136,7 +137,7 @@ final class HostRouting {
     List<Difference> found = new ArrayList<>();
     for (Family family : hasIpv6(overlays) ? List.of(Family.values()) : List.of(Family.V4)) {
       Set<String> wanted = wanted(family, overlays);
-      Set<String> present = present(family);
+      Set<String> present = actualEntries(family);
       without(wanted, present).forEach(entry -> found.add(new Difference(entry, "present", "")));
       without(present, wanted).forEach(entry -> found.add(new Difference(entry, "", "present")));
     }
@@ -154,7 +155,7 @@ final class HostRouting {
    */
   private boolean put(Family family, List<Overlay> overlays) {
     Set<String> wanted = wanted(family, overlays);
-    Set<String> present = present(family);
+    Set<String> present = actualEntries(family);
     List<String> commands = new ArrayList<>();
     for (String entry : without(wanted, present)) {
       // Adds each routing rule with "protocol kernel". systemd-networkd deletes the rules that it
@@ -196,7 +197,7 @@ final class HostRouting {
    * includes any route to one of the swarm's bridges in the main routing table. Such a route
    * appears when another program has created or configured the bridge.
    */
-  private Set<String> present(Family family) {
+  private Set<String> actualEntries(Family family) {
     Set<String> entries = new TreeSet<>();
     for (String[] words : host.lines("sh", "-c", LISTING, option(family), TABLE)) {
       String device = after(words, "dev", "");

@@ -18,7 +18,7 @@ final class Ipsec {
   private static final Pattern SPI = Pattern.compile("\\bspi (0x[0-9a-f]{8})\\b");
   private static final Pattern STATE =
       Pattern.compile("(?ms)^(src \\S+ dst \\S+)\\s+(proto esp spi \\w+).*?\\boseq (0x\\w+)");
-  private static final long WORN = 1L << 31;
+  private static final long RENEWAL_THRESHOLD = 1L << 31;
   private static final String PROBE = "src 127.0.0.1 dst 127.0.0.1 proto esp spi 0x53344a00";
 
   private final NetworkNamespace namespace;
@@ -33,7 +33,7 @@ final class Ipsec {
    * Tests whether the kernel supports ESP with AES-GCM. Returns the error message if it does not,
    * or an empty string if it does.
    */
-  String obstacle() {
+  String checkSupport() {
     try {
       ip(
           List.of(
@@ -135,7 +135,7 @@ final class Ipsec {
         .forEach(
             (id, sent) -> {
               String content = inForce.states().get(id);
-              if (content != null && sent >= WORN) {
+              if (content != null && sent >= RENEWAL_THRESHOLD) {
                 changes.add("xfrm state delete " + id);
                 changes.add("xfrm state add " + id + " " + content);
               }

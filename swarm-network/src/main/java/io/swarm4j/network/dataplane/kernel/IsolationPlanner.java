@@ -187,7 +187,7 @@ final class IsolationPlanner {
    * <p>The result is the first IPv4 attachment to a network that is neither internal nor the
    * ingress network, or null if there is none.
    */
-  static @Nullable Attachment wayOut(State state, Task task) {
+  static @Nullable Attachment defaultRouteAttachment(State state, Task task) {
     for (Attachment attachment : task.attachments()) {
       Network network = state.network(attachment.network());
       if (network != null

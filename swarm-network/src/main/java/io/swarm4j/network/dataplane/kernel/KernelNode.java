@@ -12,7 +12,7 @@ import io.swarm4j.network.dataplane.AppliedRevision;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
-import io.swarm4j.network.dataplane.kernel.KernelPlanner.Latecomer;
+import io.swarm4j.network.dataplane.kernel.KernelPlanner.ConnectedContainer;
 import io.swarm4j.network.dns.Askers.Outlook;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
@@ -161,10 +161,10 @@ public final class KernelNode {
    * are bound to an interface.
    */
   private void findInterfaces() {
-    plane.interfaces().thenAccept(found -> loop.execute(() -> learn(found)));
+    plane.interfaces().thenAccept(found -> loop.execute(() -> updateInterfaces(found)));
   }
 
-  private void learn(Map<String, List<Ip>> found) {
+  private void updateInterfaces(Map<String, List<Ip>> found) {
     if (intended.know(found)) {
       dirty = true;
       apply();
@@ -365,7 +365,7 @@ public final class KernelNode {
 
   private CompletionStage<Void> enter(TaskId task, NetworkNamespace namespace) {
     namespaces.put(task, namespace);
-    return touch()
+    return applyLocalChange()
         .thenRun(
             () -> {
               if (namespace.equals(namespaces.get(task))) {
@@ -389,13 +389,13 @@ public final class KernelNode {
         known == null || known.attachments().isEmpty()
             ? null
             : overlay(known.attachments().get(0).network());
-    if (overlay == null || !plane.isApart(namespace)) {
+    if (overlay == null || !plane.isSeparateFromHost(namespace)) {
       return false;
     }
     connected.expect(task, namespace);
     try {
       if (asksEngine) {
-        plane.leadNames(namespace, overlay.address());
+        plane.redirectDns(namespace, overlay.address());
       }
       return true;
     } catch (KernelException gone) {
@@ -433,9 +433,10 @@ public final class KernelNode {
               if (!namespace.equals(joining.get(task))) {
                 // Does not configure this network namespace, because it is outdated. The task has
                 // left it in the meantime, or the container has restarted in another namespace.
-                return touch();
+                return applyLocalChange();
               }
-              intended.know(task, found.map(each -> new Latecomer(server, each)).orElse(null));
+              intended.know(
+                  task, found.map(each -> new ConnectedContainer(server, each)).orElse(null));
               return enter(task, namespace);
             },
             loop);
@@ -449,7 +450,7 @@ public final class KernelNode {
     loop.execute(
         () -> {
           if (intended.proxy(task, Set.copyOf(ports))) {
-            touch();
+            applyLocalChange();
           }
         });
   }
@@ -487,13 +488,13 @@ public final class KernelNode {
     intended.proxy(task, Set.of());
     waiting.removeIf(ready -> ready.task().id().equals(task) && ready.done().cancel(false));
     if (namespace == null || namespaces.containsValue(namespace)) {
-      return touch();
+      return applyLocalChange();
     }
     CompletionStage<Void> vacated = plane.vacate(namespace);
-    return touch().thenCompose(done -> vacated);
+    return applyLocalChange().thenCompose(done -> vacated);
   }
 
-  private CompletionStage<Void> touch() {
+  private CompletionStage<Void> applyLocalChange() {
     dirty = true;
     CompletionStage<Void> done = local.whenReached(++generation);
     apply();
@@ -537,7 +538,7 @@ public final class KernelNode {
         .restoreBridges()
         .exceptionally(
             failure -> {
-              loop.execute(this::touch);
+              loop.execute(this::applyLocalChange);
               return null;
             });
   }

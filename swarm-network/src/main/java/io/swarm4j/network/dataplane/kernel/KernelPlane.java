@@ -49,7 +49,7 @@ public final class KernelPlane implements AutoCloseable {
   private final ForeignPorts foreign;
   private final @Nullable PortReservations reservations;
   private @Nullable KernelConfig inForce;
-  private boolean certain;
+  private boolean kernelStateKnown;
   private boolean watchingSessions;
   private volatile String noEncryption = "the check has not finished yet";
   private volatile String noIpv6 = "the check has not finished yet";
@@ -96,12 +96,12 @@ public final class KernelPlane implements AutoCloseable {
 
   private long enforce(KernelConfig wanted) {
     KernelConfig present = inForce;
-    if (present != null && certain && wanted.revision() < present.revision()) {
+    if (present != null && kernelStateKnown && wanted.revision() < present.revision()) {
       return present.revision();
     }
-    KernelConfig config = foreign.spare(wanted, present);
-    boolean wasCertain = certain;
-    certain = false;
+    KernelConfig config = foreign.withoutForeignPorts(wanted, present);
+    boolean wasCertain = kernelStateKnown;
+    kernelStateKnown = false;
     if (present != null && wasCertain && present.port() == config.port()) {
       watchSessions();
       kernel.change(present, config);
@@ -109,7 +109,7 @@ public final class KernelPlane implements AutoCloseable {
       kernel.replace(config);
     }
     inForce = config;
-    certain = true;
+    kernelStateKnown = true;
     reserve(config);
     return config.revision();
   }
@@ -150,7 +150,7 @@ public final class KernelPlane implements AutoCloseable {
           if (reservations != null) {
             reservations.moveTo(local);
           }
-          certain = false;
+          kernelStateKnown = false;
         });
   }
 
@@ -225,9 +225,11 @@ public final class KernelPlane implements AutoCloseable {
     return onLoop(
         () -> {
           KernelConfig present = inForce;
-          if (present != null && certain && !kernel.devices().areJoined(present.overlays())) {
+          if (present != null
+              && kernelStateKnown
+              && !kernel.devices().areJoined(present.overlays())) {
             restore(present);
-          } else if (present != null && certain) {
+          } else if (present != null && kernelStateKnown) {
             // Restores the order of the firewall rules, because the Docker Engine may have inserted
             // its own rules before the node's.
             kernel.restoreRules(present);
@@ -237,9 +239,9 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   private void restore(KernelConfig present) {
-    certain = false;
+    kernelStateKnown = false;
     kernel.replace(present);
-    certain = true;
+    kernelStateKnown = true;
   }
 
   /**
@@ -281,15 +283,15 @@ public final class KernelPlane implements AutoCloseable {
 
   /**
    * Redirects the DNS queries of a starting container to the node's DNS server; see {@link
-   * TaskNamespaces#leadNames}. This runs on the caller's thread and blocks it, so that it does not
-   * wait behind other work on the loop.
+   * TaskNamespaces#redirectDns}. This runs on the caller's thread and blocks it, so that it does
+   * not wait behind other work on the loop.
    */
-  void leadNames(NetworkNamespace container, Ip server) {
-    kernel.tasks().leadNames(container, server);
+  void redirectDns(NetworkNamespace container, Ip server) {
+    kernel.tasks().redirectDns(container, server);
   }
 
   /** Returns whether the namespace exists and is not the host's namespace. This method blocks. */
-  boolean isApart(NetworkNamespace namespace) {
+  boolean isSeparateFromHost(NetworkNamespace namespace) {
     return namespace.differsFrom(host);
   }
 
@@ -334,7 +336,7 @@ public final class KernelPlane implements AutoCloseable {
           kernel.remove();
           reserve(KernelConfig.empty(0));
           inForce = null;
-          certain = false;
+          kernelStateKnown = false;
           return null;
         });
   }

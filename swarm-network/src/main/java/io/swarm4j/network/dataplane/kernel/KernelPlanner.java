@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  * incrementally as the state changes. This class is not thread-safe.
  */
 final class KernelPlanner {
-  private final ServiceShares shares;
+  private final ServiceContributions shares;
   private final Overlays overlays;
   private final IsolationPlanner isolation;
-  private final Map<TaskId, Latecomer> latecomers = new HashMap<>();
+  private final Map<TaskId, ConnectedContainer> connectedContainers = new HashMap<>();
   private final Map<TaskId, Set<Integer>> proxied = new HashMap<>();
   private Map<TaskId, Outlook> outlooks = Map.of();
 
@@ -48,11 +48,11 @@ final class KernelPlanner {
    * @param server the address of this node to which the Docker Engine forwards the container's DNS
    *     queries, or null if it does not forward them to this node
    */
-  record Latecomer(@Nullable Ip server, EngineResolver resolver) {}
+  record ConnectedContainer(@Nullable Ip server, EngineResolver resolver) {}
 
   /** Creates a planner, which must be initialized with {@link #reset} before it is used. */
   KernelPlanner(NodeId node, State state) {
-    this.shares = new ServiceShares(node, state);
+    this.shares = new ServiceContributions(node, state);
     this.overlays = new Overlays(node);
     this.isolation = new IsolationPlanner(node);
   }
@@ -75,10 +75,10 @@ final class KernelPlanner {
     return shares.apply(changes, state)
         | overlays.apply(changes, state)
         | isolation.apply(changes)
-        | changes.stream().anyMatch(KernelPlanner::bringsOtherKeys);
+        | changes.stream().anyMatch(KernelPlanner::changesOverlayKeys);
   }
 
-  private static boolean bringsOtherKeys(Change change) {
+  private static boolean changesOverlayKeys(Change change) {
     return change.before() instanceof Cluster before
         && change.after() instanceof Cluster after
         && !before.overlayKeys().equals(after.overlayKeys());
@@ -89,7 +89,7 @@ final class KernelPlanner {
    * interface. Returns whether they have changed.
    */
   boolean know(Map<String, List<Ip>> interfaces) {
-    return shares.know(interfaces);
+    return shares.setInterfaces(interfaces);
   }
 
   /**
@@ -150,8 +150,8 @@ final class KernelPlanner {
    * Records the container of a task for the case that the container already existed when it was
    * connected to the task's network. Pass null as {@code container} to remove the record.
    */
-  void know(TaskId task, @Nullable Latecomer container) {
-    latecomers.compute(task, (id, before) -> container);
+  void know(TaskId task, @Nullable ConnectedContainer container) {
+    connectedContainers.compute(task, (id, before) -> container);
   }
 
   /**
@@ -221,7 +221,7 @@ final class KernelPlanner {
       List<NetworkId> own = reached(state, task);
       reached.addAll(own);
       if (isolation.isRouter(task)) {
-        reached.add(ServiceShare.ROUTED);
+        reached.add(ServiceContribution.ROUTED);
       }
       if (own.size() > 1) {
         gateway = gateway(state, task);
@@ -259,7 +259,7 @@ final class KernelPlanner {
    * @param all all tasks of the container
    */
   private @Nullable NameDetour detour(State state, Task task, List<Task> all) {
-    Latecomer container = latecomers.get(task.id());
+    ConnectedContainer container = connectedContainers.get(task.id());
     Overlay overlay =
         container == null ? null : overlaysOf(state, List.of(task)).findFirst().orElse(null);
     if (container == null || overlay == null) {
@@ -291,9 +291,9 @@ final class KernelPlanner {
    * Any other task is reached through the ingress network if it is attached to that network, and
    * otherwise through its first network.
    */
-  private static @Nullable Network entrance(State state, Task task) {
+  private static @Nullable Network publishingNetwork(State state, Task task) {
     if (!task.scope().isEmpty()) {
-      Attachment wayOut = IsolationPlanner.wayOut(state, task);
+      Attachment wayOut = IsolationPlanner.defaultRouteAttachment(state, task);
       return wayOut == null ? null : state.network(wayOut.network());
     }
     Network ingress = NetworkLookup.ingress(state);
@@ -304,7 +304,7 @@ final class KernelPlanner {
   }
 
   private @Nullable Ip gateway(State state, Task task) {
-    Network entrance = entrance(state, task);
+    Network entrance = publishingNetwork(state, task);
     if (entrance == null || entrance.spec().internal()) {
       return null;
     }

@@ -146,7 +146,7 @@ final class KernelState {
    * Returns the reason why this host cannot encrypt overlay networks, or an empty string if it can.
    */
   String noEncryption() {
-    return ipsec.obstacle();
+    return ipsec.checkSupport();
   }
 
   /**

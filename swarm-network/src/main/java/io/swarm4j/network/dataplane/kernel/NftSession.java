@@ -36,7 +36,7 @@ final class NftSession implements NftChanges {
   private static final int MAX_LINE_LENGTH = 4000;
 
   private final List<String> command;
-  private final Duration patience;
+  private final Duration timeout;
   private final NftChanges batch;
   private boolean interactive = true;
   private @Nullable Subprocess process;
@@ -48,9 +48,9 @@ final class NftSession implements NftChanges {
    * @param batch the fallback for large changes, and for an nft that was built without interactive
    *     mode
    */
-  NftSession(List<String> command, Duration patience, NftChanges batch) {
+  NftSession(List<String> command, Duration timeout, NftChanges batch) {
     this.command = command;
-    this.patience = patience;
+    this.timeout = timeout;
     this.batch = batch;
   }
 
@@ -64,7 +64,7 @@ final class NftSession implements NftChanges {
     }
     String answer;
     try {
-      answer = nft.ask(line + "\n" + MARK, MARKED, patience);
+      answer = nft.ask(line + "\n" + MARK, MARKED, timeout);
     } catch (IOException e) {
       close();
       throw new KernelException(
@@ -85,7 +85,7 @@ final class NftSession implements NftChanges {
     if (interactive && (process == null || !process.isAlive())) {
       process = ProcessCommands.start(command);
       try {
-        process.ask(MARK, MARKED, patience);
+        process.ask(MARK, MARKED, timeout);
       } catch (IOException e) {
         log.debug(
             "the interactive mode of nft is not available, so each change will start a new nft"

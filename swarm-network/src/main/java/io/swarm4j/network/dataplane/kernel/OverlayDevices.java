@@ -61,7 +61,7 @@ final class OverlayDevices {
   /**
    * Returns whether a bridge has the overlay's addresses. Additional IPv6 addresses are ignored.
    */
-  static boolean isPlaced(Link bridge, Overlay overlay) {
+  static boolean hasAddresses(Link bridge, Overlay overlay) {
     return bridge.address().equals(address(overlay)) && ipv6(bridge, overlay).equals(ipv6(overlay));
   }
 

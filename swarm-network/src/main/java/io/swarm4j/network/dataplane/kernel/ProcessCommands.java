@@ -9,16 +9,16 @@ import java.util.List;
 final class ProcessCommands implements CommandRunner {
   private static final int MAX_COMPLAINT = 500;
 
-  private final Duration patience;
+  private final Duration timeout;
 
-  ProcessCommands(Duration patience) {
-    this.patience = patience;
+  ProcessCommands(Duration timeout) {
+    this.timeout = timeout;
   }
 
   @Override
   public String run(List<String> command, String input) {
     try (Subprocess process = start(command)) {
-      Subprocess.Result result = process.finish(input, patience);
+      Subprocess.Result result = process.finish(input, timeout);
       if (result.exitCode() != 0) {
         throw new KernelException(
             text(command)
@@ -35,7 +35,7 @@ final class ProcessCommands implements CommandRunner {
 
   @Override
   public NftChanges nft(NetworkNamespace where) {
-    return new NftSession(where.command("nft", "-i"), patience, CommandRunner.super.nft(where));
+    return new NftSession(where.command("nft", "-i"), timeout, CommandRunner.super.nft(where));
   }
 
   static Subprocess start(List<String> command) {

@@ -91,7 +91,7 @@ final class TaskNamespaces {
    * server. The rules are temporary, and are replaced when the container's complete nftables table
    * is installed. May be called from any thread.
    */
-  void leadNames(NetworkNamespace container, Ip server) {
+  void redirectDns(NetworkNamespace container, Ip server) {
     List<String> commands = new ArrayList<>(List.of("add table " + Family.V4.table()));
     commands.addAll(new Redirect(EngineResolver.ADDRESS, server).create());
     BeforeEngine.prepare(new NamespaceTools(container, host.commands()), commands);
@@ -241,8 +241,9 @@ final class TaskNamespaces {
           task.namespace(),
           () -> {
             Links own = in(task).links();
-            Stray.find(ends, own, task, config).forEach(stray -> host.ip(stray.cure()));
-            WrongLinkAddress.find(ends, own, task, config).forEach(wrong -> wrong.cure(in(task)));
+            MisplacedInterface.find(ends, own, task, config)
+                .forEach(stray -> host.ip(stray.repairCommands()));
+            WrongLinkAddress.find(ends, own, task, config).forEach(wrong -> wrong.repair(in(task)));
             DefaultRoute.set(task, config.overlays(), host.commands());
           });
     }
@@ -251,7 +252,8 @@ final class TaskNamespaces {
   private List<Difference> differences(LocalTask task, Links ends, KernelConfig config) {
     List<Difference> found = new ArrayList<>();
     Links own = in(task).links();
-    Stray.find(ends, own, task, config).forEach(stray -> found.add(stray.difference()));
+    MisplacedInterface.find(ends, own, task, config)
+        .forEach(stray -> found.add(stray.difference()));
     WrongLinkAddress.find(ends, own, task, config).forEach(wrong -> found.add(wrong.difference()));
     String place = "nftables of task " + task.id();
     Differences.add(place, in(task), NatTable.ofTask(Family.V4, task.services()), found);

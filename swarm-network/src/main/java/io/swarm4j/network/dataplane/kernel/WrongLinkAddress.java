@@ -44,7 +44,7 @@ record WrongLinkAddress(String task, Link link, String intended) {
    * Sets the correct MAC address and notifies the neighbors, which may have cached the wrong
    * address.
    */
-  void cure(NamespaceTools inTask) {
+  void repair(NamespaceTools inTask) {
     inTask.announceChangesOfLinkAddress(link.name());
     inTask.ip(List.of("link set " + link.name() + " address " + intended));
   }

@@ -27,7 +27,7 @@ class HostListenersTest {
 
   private static boolean held(int port, Protocol protocol, @Nullable String bind) {
     Ip address = bind == null ? null : Ip.parse(bind);
-    return LISTENERS.hold(new PublishedPort(address, protocol, port, List.of()));
+    return LISTENERS.conflictsWith(new PublishedPort(address, protocol, port, List.of()));
   }
 
   @Test
@@ -49,7 +49,7 @@ class HostListenersTest {
   void whatListensOnAnAddressOfTheSwarmHoldsNothing() {
     PublishedPort port = new PublishedPort(null, Protocol.TCP, 8082, List.of());
 
-    assertThat(LISTENERS.awayFrom(Set.of(Ip.parse("10.100.0.1"))).hold(port)).isFalse();
-    assertThat(LISTENERS.awayFrom(Set.of(Ip.parse("10.100.0.2"))).hold(port)).isTrue();
+    assertThat(LISTENERS.excluding(Set.of(Ip.parse("10.100.0.1"))).conflictsWith(port)).isFalse();
+    assertThat(LISTENERS.excluding(Set.of(Ip.parse("10.100.0.2"))).conflictsWith(port)).isTrue();
   }
 }

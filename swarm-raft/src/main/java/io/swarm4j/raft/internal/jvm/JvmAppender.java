@@ -47,7 +47,7 @@ final class JvmAppender extends LogAppenderBase {
 
   private final JvmRpc rpc;
   private final CompletableFuture<LifeCycle.State> ended = new CompletableFuture<>();
-  private final Semaphore news = new Semaphore(0);
+  private final Semaphore wakeups = new Semaphore(0);
   private final AtomicReference<@Nullable Request> outstanding = new AtomicReference<>();
   private volatile boolean stopped;
   private volatile boolean reachable = true;
@@ -89,8 +89,8 @@ final class JvmAppender extends LogAppenderBase {
 
   @Override
   public void notifyLogAppender() {
-    if (news.availablePermits() == 0) {
-      news.release();
+    if (wakeups.availablePermits() == 0) {
+      wakeups.release();
     }
   }
 
@@ -114,8 +114,8 @@ final class JvmAppender extends LogAppenderBase {
   public void run() throws InterruptedException, IOException {
     while (isRunning()) {
       long pause = step();
-      if (pause > 0 && news.tryAcquire(pause, TimeUnit.MILLISECONDS)) {
-        news.drainPermits();
+      if (pause > 0 && wakeups.tryAcquire(pause, TimeUnit.MILLISECONDS)) {
+        wakeups.drainPermits();
       }
       getLeaderState().checkHealth(getFollower());
     }

@@ -54,7 +54,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     T make() throws IOException;
   }
 
-  private <T> T elsewhere(Call<T> call) throws IOException {
+  private <T> T callOnNewThread(Call<T> call) throws IOException {
     CompletableFuture<T> result = new CompletableFuture<>();
     newThread(
             () -> {
@@ -99,19 +99,19 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
       throws IOException {
     RaftServer peer = peer(request.getServerRequest());
-    return elsewhere(() -> peer.appendEntries(request));
+    return callOnNewThread(() -> peer.appendEntries(request));
   }
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RaftServer peer = peer(request.getServerRequest());
-    return elsewhere(() -> peer.requestVote(request));
+    return callOnNewThread(() -> peer.requestVote(request));
   }
 
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
-    return elsewhere(() -> installSnapshotHere(request));
+    return callOnNewThread(() -> installSnapshotHere(request));
   }
 
   /**
@@ -127,7 +127,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
     RaftServer peer = peer(request.getServerRequest());
-    return elsewhere(() -> peer.startLeaderElection(request));
+    return callOnNewThread(() -> peer.startLeaderElection(request));
   }
 
   /** Sends entries to the peer directly on the calling thread, which must not be interrupted. */

@@ -7,7 +7,7 @@ final class AppendCalls {
 
   private AppendCalls() {}
 
-  static boolean isOne(ServerCall<?, ?> call) {
+  static boolean isAppendEntries(ServerCall<?, ?> call) {
     return call.getMethodDescriptor().getFullMethodName().endsWith("/appendEntries");
   }
 }

@@ -161,7 +161,7 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
    * Returns the ids of this member and of the members from which it has received a message within
    * the last {@code millis} milliseconds.
    */
-  public Set<String> inReach(long millis) {
+  public Set<String> reachableMembers(long millis) {
     Set<String> heard = new TreeSet<>();
     heard.add(ratis.getId().toString());
     RoleInfoProto role = ratis.getInfo().getRoleInfoProto();

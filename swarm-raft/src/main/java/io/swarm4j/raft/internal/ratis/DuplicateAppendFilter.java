@@ -38,7 +38,7 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    if (!AppendCalls.isOne(call)) {
+    if (!AppendCalls.isAppendEntries(call)) {
       return next.startCall(call, headers);
     }
     Map<Long, Long> repeated = new ConcurrentHashMap<>();
@@ -59,7 +59,7 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
       public void onMessage(Q request) {
         super.onMessage(
             request instanceof AppendEntriesRequestProto proto
-                ? (Q) news(proto, repeated)
+                ? (Q) withoutCommittedEntries(proto, repeated)
                 : request);
       }
     };
@@ -72,7 +72,7 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
    * @param repeated a map to which this method adds an entry if it turns the request into a
    *     heartbeat. The key is the request's call id, and the value is the follower's commit index
    */
-  private AppendEntriesRequestProto news(
+  private AppendEntriesRequestProto withoutCommittedEntries(
       AppendEntriesRequestProto request, Map<Long, Long> repeated) {
     List<LogEntryProto> entries = request.getEntriesList();
     long last = committed.getAsLong();

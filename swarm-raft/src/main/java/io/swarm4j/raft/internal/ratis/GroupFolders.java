@@ -47,7 +47,7 @@ public final class GroupFolders {
   }
 
   /** Returns whether Ratis would treat the path as the directory of a Raft group. */
-  public static boolean isOne(Path folder) {
+  public static boolean isGroupFolder(Path folder) {
     return isGroup(String.valueOf(folder.getFileName())) && Files.isDirectory(folder);
   }
 

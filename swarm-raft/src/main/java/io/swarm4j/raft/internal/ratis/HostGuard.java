@@ -31,7 +31,7 @@ public final class HostGuard {
    * first call sets this up by initializing this class. Every call also sets Ratis's log level
    * again, in case the application has reconfigured its logging.
    */
-  public static void raise() {
+  public static void install() {
     QuietLoggers.set();
     ExitUtils.clear();
   }

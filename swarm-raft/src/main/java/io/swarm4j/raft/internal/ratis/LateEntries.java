@@ -27,7 +27,7 @@ public final class LateEntries implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     ServerCall.Listener<Q> listener = next.startCall(call, headers);
-    if (!AppendCalls.isOne(call)) {
+    if (!AppendCalls.isAppendEntries(call)) {
       return listener;
     }
     return new SimpleForwardingServerCallListener<>(listener) {

@@ -31,7 +31,7 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
    * Delay between the elections that successive followers start. It is longer than an election
    * takes, so that the followers do not split the vote.
    */
-  private static final Duration TURN = Duration.ofMillis(150);
+  private static final Duration CANDIDATE_DELAY = Duration.ofMillis(150);
 
   /**
    * The initial delay between probes of the leader's port. The delay doubles after each probe.
@@ -89,20 +89,20 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> handler) {
     ServerCall.Listener<Q> listener = handler.startCall(call, headers);
-    if (!AppendCalls.isOne(call)) {
+    if (!AppendCalls.isAppendEntries(call)) {
       return listener;
     }
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onHalfClose() {
         super.onHalfClose();
-        broken();
+        onStreamClosed();
       }
 
       @Override
       public void onCancel() {
         super.onCancel();
-        broken();
+        onStreamClosed();
       }
     };
   }
@@ -112,7 +112,7 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
    * refuses connections. This method is called when the leader's Raft AppendEntries stream has
    * closed.
    */
-  void broken() {
+  void onStreamClosed() {
     Loop present = loop;
     if (present != null) {
       present.execute(() -> check(FIRST_PAUSE));
@@ -136,7 +136,8 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
         return;
       }
       if (refuses(leader.address())) {
-        next = present.schedule(TURN.multipliedBy(self.rank()), () -> stand(self, leader));
+        next =
+            present.schedule(CANDIDATE_DELAY.multipliedBy(self.rank()), () -> stand(self, leader));
       } else if (pause.compareTo(LAST_PAUSE) < 0) {
         next = present.schedule(pause, () -> check(pause.multipliedBy(2)));
       }

@@ -20,13 +20,13 @@ public final class OpenConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OpenConnections.class);
   private static final Duration PERIOD = Duration.ofMillis(500);
 
-  private final Wires wires;
+  private final Connections wires;
   private final Loop loop;
 
   /**
    * The operations on a member's connections to its peers. The methods may be called on any thread.
    */
-  public interface Wires {
+  public interface Connections {
 
     /**
      * Returns the members of the Raft group other than this member and the leader. This member
@@ -52,7 +52,7 @@ public final class OpenConnections implements AutoCloseable {
    *
    * @param loop the loop on which the task runs; it is closed together with this object
    */
-  public OpenConnections(Wires wires, Loop loop) {
+  public OpenConnections(Connections wires, Loop loop) {
     this.wires = wires;
     this.loop = loop;
     loop.schedule(PERIOD, this::touchAll);

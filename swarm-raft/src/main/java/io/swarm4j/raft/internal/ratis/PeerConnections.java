@@ -20,7 +20,7 @@ import org.apache.ratis.server.RaftServer;
  * peers.
  */
 public record PeerConnections(RaftServer server, RaftGroupId group, Division division)
-    implements OpenConnections.Wires {
+    implements OpenConnections.Connections {
 
   @Override
   public List<String> voters() {
@@ -43,7 +43,10 @@ public record PeerConnections(RaftServer server, RaftGroupId group, Division div
   @Override
   public CompletionStage<?> touch(String member) {
     try {
-      return server.getServerRpc().async().readIndexAsync(question(RaftPeerId.valueOf(member)));
+      return server
+          .getServerRpc()
+          .async()
+          .readIndexAsync(readIndexRequest(RaftPeerId.valueOf(member)));
     } catch (IOException | RuntimeException unreachable) {
       return CompletableFuture.failedFuture(unreachable);
     }
@@ -59,7 +62,7 @@ public record PeerConnections(RaftServer server, RaftGroupId group, Division div
    * the request, but it must still be fully valid. The peer may have become the leader without this
    * member knowing it.
    */
-  private ReadIndexRequestProto question(RaftPeerId peer) {
+  private ReadIndexRequestProto readIndexRequest(RaftPeerId peer) {
     RaftRpcRequestProto toPeer =
         RaftRpcRequestProto.newBuilder()
             .setReplyId(peer.toByteString())

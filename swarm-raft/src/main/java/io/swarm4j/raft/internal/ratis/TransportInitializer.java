@@ -19,7 +19,7 @@ public final class TransportInitializer {
    * built.
    */
   public static synchronized void run() {
-    HostGuard.raise();
+    HostGuard.install();
     initialize(GrpcFactory.class); // GrpcFactory sets system properties that Netty reads.
     initialize(OpenSsl.class);
     initialize(Epoll.class);

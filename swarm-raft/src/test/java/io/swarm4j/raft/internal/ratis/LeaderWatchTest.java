@@ -60,7 +60,7 @@ class LeaderWatchTest {
   @Test
   void itStandsForElectionOnceThePortOfTheLeaderRefuses() throws IOException {
     port.close();
-    watch.broken();
+    watch.onStreamClosed();
     time.settle();
 
     assertThat(stoodAgainst).containsExactly("a");
@@ -68,7 +68,7 @@ class LeaderWatchTest {
 
   @Test
   void aLeaderThatStillListensHasOnlyLostAConnection() {
-    watch.broken();
+    watch.onStreamClosed();
     time.advance(Duration.ofMinutes(1));
 
     assertThat(stoodAgainst).isEmpty();
@@ -76,8 +76,8 @@ class LeaderWatchTest {
 
   @Test
   void aPortThatClosesAfterTheConnectionsIsNoticedToo() throws IOException {
-    watch.broken();
-    watch.broken();
+    watch.onStreamClosed();
+    watch.onStreamClosed();
     time.advance(Duration.ofMillis(50));
     port.close();
     time.advance(Duration.ofMillis(100));
@@ -89,13 +89,13 @@ class LeaderWatchTest {
   void theSecondFollowerWaitsAndStandsOnlyIfTheFirstWasNotElected() throws IOException {
     rank = 1;
     port.close();
-    watch.broken();
+    watch.onStreamClosed();
     time.settle();
     assertThat(stoodAgainst).isEmpty();
     time.advance(Duration.ofSeconds(1));
     assertThat(stoodAgainst).containsExactly("a");
 
-    watch.broken();
+    watch.onStreamClosed();
     time.settle();
     leader = null; // The first follower has been elected, or is about to be.
     time.advance(Duration.ofSeconds(1));

@@ -57,7 +57,7 @@ class OpenConnectionsTest {
     assertThat(wires.touched).isEmpty();
   }
 
-  private static final class FakeWires implements OpenConnections.Wires {
+  private static final class FakeWires implements OpenConnections.Connections {
     final List<String> touched = new ArrayList<>();
     final List<String> dropped = new ArrayList<>();
     final Set<String> down = new TreeSet<>();

@@ -31,10 +31,10 @@ class QuietLoggersTest {
 
   @Test
   void eachStartQuietsALogThatTheHostHasSetUpAnew() {
-    HostGuard.raise();
+    HostGuard.install();
     ratis.setLevel(null);
 
-    HostGuard.raise();
+    HostGuard.install();
 
     assertThat(ratis.isWarnEnabled()).isFalse();
   }

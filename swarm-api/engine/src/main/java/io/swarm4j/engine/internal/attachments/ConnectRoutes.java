@@ -48,19 +48,19 @@ public final class ConnectRoutes {
   }
 
   /** Returns whether a path under {@code /networks} is a connect or disconnect request. */
-  public static boolean isOne(List<String> path) {
+  public static boolean isConnectOrDisconnect(List<String> path) {
     return path.size() == 3 && VERBS.contains(path.get(2));
   }
 
   public void addTo(Routes routes) {
     routes
-        .later("POST", "/networks/{id}/connect", OPERATOR, this::connect)
-        .later("POST", "/networks/{id}/disconnect", OPERATOR, this::disconnect);
+        .addAsync("POST", "/networks/{id}/connect", OPERATOR, this::connect)
+        .addAsync("POST", "/networks/{id}/disconnect", OPERATOR, this::disconnect);
   }
 
   private CompletionStage<Response> connect(Call call) {
     String reference = call.variable("id");
-    if (reference.matches(GuestRoutes.OF_ENGINE)) {
+    if (reference.matches(GuestRoutes.BUILT_IN_NETWORK_MODES)) {
       return engine.answer(call);
     }
     ObjectNode container = container(call);
@@ -121,7 +121,7 @@ public final class ConnectRoutes {
               + " belongs to a task, so its service determines its networks; use docker service"
               + " update --network-add "
               + network.name());
-    } else if (!place(container, network).isMissingNode()) {
+    } else if (!endpointOn(container, network).isMissingNode()) {
       throw new ApiException(
           403,
           "endpoint with name " + name(container) + " already exists in network " + network.name());
@@ -132,17 +132,17 @@ public final class ConnectRoutes {
     Network network = known(call.variable("id"));
     if (network == null) {
       return engine.answer(call);
-    } else if (!NetworkRoutes.leavesByItself(call, access)) {
+    } else if (!NetworkRoutes.namesStoppingTask(call, access)) {
       disconnect(container(call), network);
     }
     return CompletableFuture.completedFuture(Answers.done());
   }
 
   private void disconnect(ObjectNode container, Network network) {
-    JsonNode place = place(container, network);
+    JsonNode place = endpointOn(container, network);
     String subject = "container " + name(container);
-    if (!addedFor(place).isEmpty()) {
-      release(addedFor(place), network);
+    if (!placeholderTaskOf(place).isEmpty()) {
+      release(placeholderTaskOf(place), network);
     } else if (isTask(container)) {
       throw new ApiException(
           501,
@@ -174,8 +174,10 @@ public final class ConnectRoutes {
   private void leaveFirstNetworks(ObjectNode container, Network network) {
     Map<Network, JsonNode> others = new LinkedHashMap<>();
     for (Network each : access.networks()) {
-      JsonNode place = place(container, each);
-      if (!each.id().equals(network.id()) && place.isObject() && addedFor(place).isEmpty()) {
+      JsonNode place = endpointOn(container, each);
+      if (!each.id().equals(network.id())
+          && place.isObject()
+          && placeholderTaskOf(place).isEmpty()) {
         others.put(each, place);
       }
     }
@@ -203,7 +205,7 @@ public final class ConnectRoutes {
    * Only an endpoint that {@code docker network connect} has added stores this id. Returns an empty
    * string if the container was created with the network.
    */
-  private static String addedFor(JsonNode place) {
+  private static String placeholderTaskOf(JsonNode place) {
     return place.path("DriverOpts").path(GuestServices.LABEL).asText();
   }
 
@@ -234,7 +236,7 @@ public final class ConnectRoutes {
     return found;
   }
 
-  private static JsonNode place(ObjectNode container, Network network) {
+  private static JsonNode endpointOn(ObjectNode container, Network network) {
     return container.at("/NetworkSettings/Networks").path(KernelDocker.engineNetwork(network.id()));
   }
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerAttachments.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration RELEASE = Duration.ofSeconds(5);
+  private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
   /**
    * Reserves addresses on swarm networks for a container that a client creates directly on this
@@ -43,13 +43,13 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
    * names in the request are then treated as local networks of the engine.
    */
   Guests.Place attach(Guests.Guest guest) {
-    if (!access.isCutOff()) {
+    if (!access.isWorkerWithoutState()) {
       access.member();
     }
     try {
       return access.seat().attach(guest);
     } catch (UnavailableException unreached) {
-      if (access.isCutOff() || access.seat().isLeaderless()) {
+      if (access.isWorkerWithoutState() || access.seat().isLeaderless()) {
         return new Guests.Place(null, List.of());
       }
       throw unreached;
@@ -85,12 +85,12 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
     if (task == null || task.state() != TaskState.RUNNING) {
       throw new SwarmException(
           "the container could not be assigned an address on its networks: "
-              + (task == null ? late(swarm.view(), service) : task.status().err()));
+              + (task == null ? timeoutMessage(swarm.view(), service) : task.status().err()));
     }
     return task;
   }
 
-  private static String late(View view, ServiceId service) {
+  private static String timeoutMessage(View view, ServiceId service) {
     String why =
         view.tasksOf(service).stream().map(task -> task.status().err()).findFirst().orElse("");
     return "the swarm did not complete the network attachment within "
@@ -183,17 +183,15 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   }
 
   /**
-   * Waits up to {@link #RELEASE} until the network addresses of a standalone container have been
-   * released. This method returns immediately on a manager that has no leader.
-   *
-   * @param task the terminated placeholder task that holds the container's addresses until it is
-   *     deleted
+   * Waits up to {@link #RELEASE_TIMEOUT} until a terminated placeholder task is deleted, which
+   * releases the addresses that it held for a standalone container. This method returns immediately
+   * on a manager without a leader.
    */
   void awaitRelease(TaskId task) {
     sweep.get();
     if (!access.seat().isLeaderless()
-        && !access.local().await(view -> view.task(task) == null, RELEASE)) {
-      LOG.debug("task={} still holds its addresses after {}", task, RELEASE);
+        && !access.local().await(view -> view.task(task) == null, RELEASE_TIMEOUT)) {
+      LOG.debug("task={} still holds its addresses after {}", task, RELEASE_TIMEOUT);
     }
   }
 }

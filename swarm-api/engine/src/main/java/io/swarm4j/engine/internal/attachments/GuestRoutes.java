@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 public final class GuestRoutes {
   public static final List<String> CREATE = List.of("containers", "create");
 
-  static final String OF_ENGINE = "|default|bridge|host|none|container:.*";
+  static final String BUILT_IN_NETWORK_MODES = "|default|bridge|host|none|container:.*";
 
   private final Access access;
   private final LocalEngine engine;
@@ -45,8 +45,8 @@ public final class GuestRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("POST", "/containers/create", OPERATOR, this::create)
-        .later("POST", "/containers/{id}/rename", OPERATOR, this::rename);
+        .addAsync("POST", "/containers/create", OPERATOR, this::create)
+        .addAsync("POST", "/containers/{id}/rename", OPERATOR, this::rename);
   }
 
   /** Returns whether the path is {@code /containers/{id}/rename}. */
@@ -103,8 +103,8 @@ public final class GuestRoutes {
       nameById(body, place.networks());
       byte[] known =
           attachments.run(attachments.awaitAddresses(service).id(), Json.bytes(body), "create");
-      if (call.version().isAtLeast(1, 44) && engine.newestHeard().isAtLeast(1, 44)) {
-        known = withLinkAddressOnce(known);
+      if (call.version().isAtLeast(1, 44) && engine.newestKnown().isAtLeast(1, 44)) {
+        known = withoutDuplicateMacAddress(known);
       }
       answer = engine.answer(call.with(with(call.request(), known)));
     } catch (RuntimeException failed) {
@@ -130,7 +130,7 @@ public final class GuestRoutes {
    * networks. A Docker Engine that supports per-network MAC addresses would warn about the
    * top-level field.
    */
-  private static byte[] withLinkAddressOnce(byte[] request) {
+  private static byte[] withoutDuplicateMacAddress(byte[] request) {
     ObjectNode body = Json.object(request);
     if (body.path("NetworkingConfig").findValues("MacAddress").contains(body.path("MacAddress"))) {
       body.remove("MacAddress");
@@ -147,7 +147,7 @@ public final class GuestRoutes {
     Set<String> names = new LinkedHashSet<>();
     names.add(body.at("/HostConfig/NetworkMode").asText());
     endpoints.fieldNames().forEachRemaining(names::add);
-    names.removeIf(name -> name.matches(OF_ENGINE));
+    names.removeIf(name -> name.matches(BUILT_IN_NETWORK_MODES));
     String hostname = body.path("Hostname").asText("");
     return names.stream()
         .map(name -> ContainerAttachments.wish(name, endpoints.path(name), hostname))

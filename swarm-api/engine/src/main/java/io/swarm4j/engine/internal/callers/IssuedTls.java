@@ -80,7 +80,7 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
     }
   }
 
-  private synchronized @Nullable Signed present() {
+  private synchronized @Nullable Signed currentCertificate() {
     Swarm swarm = seat.swarm();
     ClientAuthority stored = swarm == null ? null : swarm.knownView().cluster().clientAuthority();
     Instant now = seat.time().now();
@@ -124,12 +124,12 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
   @Override
   public @Nullable String chooseEngineServerAlias(
       String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
-    return keyType.equals("EC") && present() != null ? ALIAS : null;
+    return keyType.equals("EC") && currentCertificate() != null ? ALIAS : null;
   }
 
   @Override
   public X509Certificate @Nullable [] getCertificateChain(String alias) {
-    Signed present = present();
+    Signed present = currentCertificate();
     return present == null ? null : new X509Certificate[] {present.own()};
   }
 
@@ -146,7 +146,7 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    Signed present = present();
+    Signed present = currentCertificate();
     if (present == null || !ApiAuthority.isIssuerOf(chain[0])) {
       throw new CertificateException("this swarm has not issued the certificate");
     }
@@ -165,7 +165,7 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    Signed present = present();
+    Signed present = currentCertificate();
     return present == null ? new X509Certificate[0] : new X509Certificate[] {present.root()};
   }
 

@@ -48,7 +48,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
    * The maximum number of tenant requests that are processed concurrently. The limit depends on the
    * heap size, because each request holds copies of the objects that it reads or writes.
    */
-  private static final int MAX_AT_WORK = (int) HeapShare.of(48 << 20, 2, 512);
+  private static final int MAX_CONCURRENT_REQUESTS = (int) HeapShare.of(48 << 20, 2, 512);
 
   /**
    * The maximum time that a tenant's request waits when too many other requests are being
@@ -64,7 +64,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   private static final Duration MAX_DELAY_OF_LARGE = Duration.ofSeconds(2);
 
   private static final int LARGE_BODY = 16 << 10;
-  private static final Duration KEPT = Duration.ofHours(1);
+  private static final Duration IDLE_EXPIRY = Duration.ofHours(1);
 
   private final Swarm operator;
   private final Host whole;
@@ -72,7 +72,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   private final Backlog backlog;
   private final int maxOpen;
   private final @Nullable LocalEngine engine;
-  private final Semaphore turnsOfAll = new Semaphore(MAX_AT_WORK, true);
+  private final Semaphore turnsOfAll = new Semaphore(MAX_CONCURRENT_REQUESTS, true);
   private final AtomicLong unsent = new AtomicLong();
   private final Map<String, Tenant> byScope = new ConcurrentHashMap<>();
   private AutoCloseable watch = () -> {};
@@ -130,8 +130,8 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
 
   /**
    * Discards the per-tenant state for each tenant whose scope was removed or has been idle for
-   * {@link #KEPT}. That state holds no resources other than memory, so it does not need to be
-   * closed.
+   * {@link #IDLE_EXPIRY}. That state holds no resources other than memory, so it does not need to
+   * be closed.
    */
   void forgetUnused(Instant now) {
     View view = whole.known();
@@ -149,7 +149,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     byScope.clear();
   }
 
-  private static <T> T inTurn(Semaphore turns, Supplier<T> work) {
+  private static <T> T withPermit(Semaphore turns, Supplier<T> work) {
     boolean acquired = false;
     try {
       acquired = turns.tryAcquire(TURN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
@@ -177,7 +177,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     private final AtomicInteger open = new AtomicInteger();
     private final RateLimiter rate;
     private final Bandwidth bandwidth = new Bandwidth(loop, unsent);
-    private final Semaphore turns = new Semaphore(MAX_AT_WORK / 2, true);
+    private final Semaphore turns = new Semaphore(MAX_CONCURRENT_REQUESTS / 2, true);
     private Instant used = Instant.MIN;
 
     private Tenant(Swarm confined, @Nullable ScopeId id) {
@@ -224,7 +224,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
         return endpoint.answer(request, permission);
       }
       rate.transferred(request.body().length, 0, loop.nanoTime());
-      return inTurn(turns, () -> inTurn(turnsOfAll, () -> work(request, permission)));
+      return withPermit(turns, () -> withPermit(turnsOfAll, () -> work(request, permission)));
     }
 
     private CompletionStage<Response> work(Request request, Permission permission) {
@@ -293,7 +293,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
 
     private boolean isUnused(View view, Instant now) {
       return (id != null && view.scope(id) == null)
-          || (open.get() == 0 && used.plus(KEPT).isBefore(now));
+          || (open.get() == 0 && used.plus(IDLE_EXPIRY).isBefore(now));
     }
   }
 }

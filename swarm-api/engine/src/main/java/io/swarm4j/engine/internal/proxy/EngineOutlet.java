@@ -31,12 +31,12 @@ public final class EngineOutlet implements Outlet {
    * The collections for which this server merges the swarm's entries with those of the container
    * engine.
    */
-  private static final Set<String> JOINED = Set.of("events", "networks");
+  private static final Set<String> MERGED_COLLECTIONS = Set.of("events", "networks");
 
   private static final List<String> CONTAINERS = List.of("containers", "json");
 
   /** The path segments after {@code /containers} that name an operation rather than a container. */
-  private static final Set<String> ALL = Set.of("create", "prune");
+  private static final Set<String> CONTAINER_OPERATIONS = Set.of("create", "prune");
 
   /** The first path segments of the requests that are never proxied. */
   private static final Set<String> OWN =
@@ -91,16 +91,16 @@ public final class EngineOutlet implements Outlet {
   private boolean isOurs(Request request) {
     List<String> path = request.segments();
     String first = path.get(0);
-    if (OWN.contains(first) || (path.equals(CONTAINERS) && asksForOthers(request))) {
+    if (OWN.contains(first) || (path.equals(CONTAINERS) && hasSwarmFilter(request))) {
       return true;
-    } else if (tellsNetworks(path, request) && NetworkNames.of(access).areNeeded()) {
+    } else if (describesContainers(path, request) && NetworkNames.of(access).areNeeded()) {
       return true;
     } else if (access.seat().swarm() == null) {
       return isOfWorker(path, request);
     } else if (first.equals("volumes")) {
       return mayMeanSwarmVolumes(path, request.method());
     } else if (path.size() == 1) {
-      return JOINED.contains(first);
+      return MERGED_COLLECTIONS.contains(first);
     }
     return switch (first) {
       case "networks" -> NetworkRoutes.isOfSwarm(request) && isOurNetwork(request, path.get(1));
@@ -110,7 +110,7 @@ public final class EngineOutlet implements Outlet {
           path.equals(GuestRoutes.CREATE)
               || GuestRoutes.isRename(path)
               || (!path.equals(CONTAINERS)
-                  && !ALL.contains(path.get(1))
+                  && !CONTAINER_OPERATIONS.contains(path.get(1))
                   && TaskContainers.isElsewhere(access, path.get(1)));
       default -> false;
     };
@@ -128,7 +128,7 @@ public final class EngineOutlet implements Outlet {
     return path.equals(GuestRoutes.CREATE)
         || GuestRoutes.isRename(path)
         || path.equals(List.of("networks", "prune"))
-        || (path.get(0).equals("networks") && ConnectRoutes.isOne(path))
+        || (path.get(0).equals("networks") && ConnectRoutes.isConnectOrDisconnect(path))
         || (path.get(0).equals("networks")
             && request.method().equals("GET")
             && (path.size() == 1
@@ -166,7 +166,7 @@ public final class EngineOutlet implements Outlet {
     }
     try {
       Network found = access.member().networks().get(reference);
-      if (!found.name().equals(reference) && access.mayMeanEngines("networks", reference)) {
+      if (!found.name().equals(reference) && access.mayReferToEngineObject("networks", reference)) {
         return false;
       }
       // The swarm and the container engine both have built-in networks, with the same names. A
@@ -182,7 +182,7 @@ public final class EngineOutlet implements Outlet {
    * Returns whether a container list request filters by node, scope or {@code is-task}, which the
    * container engine cannot evaluate.
    */
-  private static boolean asksForOthers(Request request) {
+  private static boolean hasSwarmFilter(Request request) {
     Set<String> filters = FilterJson.read(request.query().get("filters", "")).keySet();
     return filters.contains("node")
         || filters.contains("scope")
@@ -193,7 +193,7 @@ public final class EngineOutlet implements Outlet {
    * Returns whether the request lists or inspects containers, so that its response contains their
    * networks and ports.
    */
-  private static boolean tellsNetworks(List<String> path, Request request) {
+  private static boolean describesContainers(List<String> path, Request request) {
     return request.method().equals("GET")
         && path.get(0).equals("containers")
         && path.get(path.size() - 1).equals("json")

@@ -78,7 +78,7 @@ public final class LocalEngine implements AutoCloseable {
   private final RestartWatch restarts;
 
   private final Object lock = new Object();
-  private @Nullable CompletableFuture<ApiVersion> question; // Guarded by lock.
+  private @Nullable CompletableFuture<ApiVersion> versionQuery; // Guarded by lock.
   private Instant askAgain = Instant.MIN; // Guarded by lock.
 
   private volatile @Nullable ApiVersion version;
@@ -131,11 +131,11 @@ public final class LocalEngine implements AutoCloseable {
    * requests work with either.
    *
    * <p>If the cached version of the engine is stale, this method queries the engine. If the engine
-   * does not respond within one second, the stage completes with {@link #newestHeard}, which uses
+   * does not respond within one second, the stage completes with {@link #newestKnown}, which uses
    * the cached version.
    */
   public CompletionStage<ApiVersion> newest() {
-    return current ? CompletableFuture.completedFuture(newestHeard()) : ask();
+    return current ? CompletableFuture.completedFuture(newestKnown()) : ask();
   }
 
   /**
@@ -158,7 +158,7 @@ public final class LocalEngine implements AutoCloseable {
    * Returns the newest API version that both this server and the engine support, without querying
    * the engine. Returns this server's newest version until the engine has reported its own.
    */
-  public ApiVersion newestHeard() {
+  public ApiVersion newestKnown() {
     ApiVersion theirs = version;
     return theirs == null ? ApiVersion.NEWEST : common(theirs);
   }
@@ -170,15 +170,15 @@ public final class LocalEngine implements AutoCloseable {
   private CompletionStage<ApiVersion> ask() {
     CompletableFuture<ApiVersion> answer = new CompletableFuture<>();
     synchronized (lock) {
-      if (question != null) {
-        return question;
+      if (versionQuery != null) {
+        return versionQuery;
       }
       if (loop.now().isBefore(askAgain)) {
-        return CompletableFuture.completedFuture(newestHeard());
+        return CompletableFuture.completedFuture(newestKnown());
       }
-      question = answer;
+      versionQuery = answer;
     }
-    Timer letGo = loop.schedule(versionLimit, () -> answer.complete(newestHeard()));
+    Timer letGo = loop.schedule(versionLimit, () -> answer.complete(newestKnown()));
     CompletionStage<?> restart = restarts.next();
     read("/version")
         .thenAccept(told -> learn(told, restart))
@@ -186,10 +186,10 @@ public final class LocalEngine implements AutoCloseable {
             (known, failure) -> {
               letGo.cancel();
               synchronized (lock) {
-                question = null;
+                versionQuery = null;
                 askAgain = loop.now().plus(PAUSE);
               }
-              answer.complete(newestHeard());
+              answer.complete(newestKnown());
             });
     return answer;
   }
@@ -231,7 +231,9 @@ public final class LocalEngine implements AutoCloseable {
    * if the status is not 200 or the body is not an object.
    */
   public CompletionStage<ObjectNode> read(String target) {
-    return client.ask("GET", target, new byte[0]).thenApply(answer -> Json.object(good(answer)));
+    return client
+        .ask("GET", target, new byte[0])
+        .thenApply(answer -> Json.object(successfulBody(answer)));
   }
 
   /**
@@ -239,7 +241,7 @@ public final class LocalEngine implements AutoCloseable {
    * stage fails if the status is not 200 or the body is not an object.
    */
   public CompletionStage<ObjectNode> read(Call call) {
-    return ask(call).thenApply(answer -> Json.object(good(answer)));
+    return ask(call).thenApply(answer -> Json.object(successfulBody(answer)));
   }
 
   /**
@@ -247,10 +249,10 @@ public final class LocalEngine implements AutoCloseable {
    * stage fails if the status is not 200 or the body is not an array.
    */
   public CompletionStage<ArrayNode> list(Call call) {
-    return ask(call).thenApply(answer -> Json.array(good(answer)));
+    return ask(call).thenApply(answer -> Json.array(successfulBody(answer)));
   }
 
-  private static byte[] good(Response.Whole answer) {
+  private static byte[] successfulBody(Response.Whole answer) {
     if (answer.status() != 200) {
       throw new CompletionException(
           new ApiException(answer.status(), Json.object(answer.body()).path("message").asText()));
@@ -286,7 +288,7 @@ public final class LocalEngine implements AutoCloseable {
   }
 
   /** Returns whether a request to the engine failed because of a read timeout. */
-  public static boolean isLate(Throwable failure) {
+  public static boolean isTimeout(Throwable failure) {
     return Waiting.cause(failure).getCause() instanceof ReadTimeoutException;
   }
 
@@ -332,7 +334,7 @@ public final class LocalEngine implements AutoCloseable {
     if (version == null) {
       return asked;
     }
-    ApiVersion newest = newestHeard();
+    ApiVersion newest = newestKnown();
     ApiVersion known = version.compareTo(newest) > 0 ? newest : version;
     boolean raised = known.compareTo(oldest) < 0 && known.compareTo(ApiVersion.OLDEST) >= 0;
     return "/v" + (raised ? oldest : known) + asked.substring(end);
@@ -359,7 +361,7 @@ public final class LocalEngine implements AutoCloseable {
    * Returns the result of a request to the engine, or logs a warning and returns {@code instead} if
    * the engine is unreachable. Other failures are propagated.
    */
-  public static <T> CompletionStage<T> orIfSilent(CompletionStage<T> told, T instead) {
+  public static <T> CompletionStage<T> orIfUnreachable(CompletionStage<T> told, T instead) {
     return told.exceptionally(
         failure -> {
           if (Waiting.cause(failure) instanceof UnavailableException silent) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * InputStream}. Reading from the connection pauses while more than 1 MiB is buffered.
  */
 final class ClientInput extends InputStream implements WaitingInput {
-  private static final int MUCH = 1 << 20;
+  private static final int MAX_BUFFERED_BYTES = 1 << 20;
 
   private final Sink connection;
   private final ArrayDeque<byte[]> pieces = new ArrayDeque<>();
@@ -28,7 +28,7 @@ final class ClientInput extends InputStream implements WaitingInput {
     if (!ended && bytes.length > 0) {
       pieces.add(bytes);
       waiting += bytes.length;
-      if (waiting > MUCH) {
+      if (waiting > MAX_BUFFERED_BYTES) {
         connection.pauseReading();
       }
       notifyAll();
@@ -61,7 +61,7 @@ final class ClientInput extends InputStream implements WaitingInput {
       pieces.remove();
       offset = 0;
     }
-    if (waiting < MUCH) {
+    if (waiting < MAX_BUFFERED_BYTES) {
       connection.resumeReading();
     }
     return count;

@@ -38,11 +38,11 @@ public final class ContainerEndRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("POST", "/containers/{id}/stop", DEPLOY, this::stop)
-        .later("POST", "/containers/{id}/restart", DEPLOY, this::stop)
-        .later("POST", "/containers/{id}/kill", DEPLOY, this::kill)
+        .addAsync("POST", "/containers/{id}/stop", DEPLOY, this::stop)
+        .addAsync("POST", "/containers/{id}/restart", DEPLOY, this::stop)
+        .addAsync("POST", "/containers/{id}/kill", DEPLOY, this::kill)
         .post("/containers/{id}/wait", READ, this::await)
-        .later("DELETE", "/containers/{id}", DEPLOY, this::refuseRemoval);
+        .addAsync("DELETE", "/containers/{id}", DEPLOY, this::refuseRemoval);
   }
 
   /**
@@ -113,7 +113,7 @@ public final class ContainerEndRoutes {
     return new Response.Streamed(
         200,
         Map.of("Content-Type", "application/json"),
-        sink -> ContainerExit.tell(swarm, task, condition.equals("removed"), sink));
+        sink -> ContainerExit.reportWhenDone(swarm, task, condition.equals("removed"), sink));
   }
 
   private CompletionStage<Response> refuseRemoval(Call call) {

@@ -34,7 +34,7 @@ final class ContainerExit implements ChangeFeed.Listener {
    *
    * @param removal whether to wait until the task has also been deleted
    */
-  static void tell(Swarm swarm, Task task, boolean removal, Sink sink) {
+  static void reportWhenDone(Swarm swarm, Task task, boolean removal, Sink sink) {
     new ContainerExit(swarm, task, removal, sink).follow();
   }
 

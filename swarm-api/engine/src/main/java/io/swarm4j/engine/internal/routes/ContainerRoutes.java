@@ -79,8 +79,8 @@ public final class ContainerRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("GET", "/containers/json", READ, this::list)
-        .later("GET", "/containers/{id}/json", READ, this::inspect);
+        .addAsync("GET", "/containers/json", READ, this::list)
+        .addAsync("GET", "/containers/{id}/json", READ, this::inspect);
   }
 
   private CompletionStage<Response> list(Call call) {
@@ -96,7 +96,7 @@ public final class ContainerRoutes {
         filters.get("publish").stream().map(ports -> PortFilter.parse("publish", ports)).toList();
     Call known = call.with(names.forEngine(withoutPublish(call.request())));
     return (filters.has(EngineListing.IS_TASK)
-            ? EngineListing.list(engine, known, filters.truth(EngineListing.IS_TASK, true))
+            ? EngineListing.list(engine, known, filters.booleanValue(EngineListing.IS_TASK, true))
             : engine.list(known))
         .thenApply(
             found ->
@@ -189,7 +189,7 @@ public final class ContainerRoutes {
         && filters.is("status", state)
         && filters.is("exited", String.valueOf(exit == null ? 0 : exit))
         && filters.is("health", verdict)
-        && filters.truth("is-task", true)
+        && filters.booleanValue("is-task", true)
         && filters.any("publish", ports -> publishes(published, PortFilter.parse("publish", ports)))
         && filters.any("expose", ports -> exposes(spec, PortFilter.parse("expose", ports)))
         && filters.any("network", network -> isAttached(task, network, containers))

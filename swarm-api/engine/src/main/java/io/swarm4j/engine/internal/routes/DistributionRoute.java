@@ -40,11 +40,12 @@ record DistributionRoute(Access access) {
       return (RegistryHeader.isAbsent(call)
               ? ServiceLogins.resolve(resolver, name, storedLogins(name))
               : resolver.resolve(name, login))
-          .thenApply(found -> json(found.orElseThrow(() -> unasked(name))));
+          .thenApply(found -> json(found.orElseThrow(() -> notLookedUp(name))));
     }
     return engine
         .answer(call, login)
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(silent(name, failure)))
+        .exceptionallyCompose(
+            failure -> CompletableFuture.failedFuture(explainTimeout(name, failure)))
         .thenCompose(
             answer ->
                 answer.status() == 200 || !RegistryHeader.isAbsent(call) || !isDenial(answer)
@@ -92,8 +93,8 @@ record DistributionRoute(Access access) {
             .toList());
   }
 
-  private Throwable silent(String image, Throwable failure) {
-    return LocalEngine.isLate(failure)
+  private Throwable explainTimeout(String image, Throwable failure) {
+    return LocalEngine.isTimeout(failure)
         ? new UnavailableException(
             "the registry of "
                 + image
@@ -104,7 +105,7 @@ record DistributionRoute(Access access) {
         : Waiting.cause(failure);
   }
 
-  private static ApiException unasked(String name) {
+  private static ApiException notLookedUp(String name) {
     return new ApiException(
         404,
         "the image "

@@ -27,7 +27,7 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
    * The number of recent events that are kept for requests with {@code since}. Docker keeps the
    * same number.
    */
-  private static final int KEPT = 256;
+  private static final int MAX_RETAINED_EVENTS = 256;
 
   private static final long MAX_PENDING = 1 << 20;
 
@@ -55,7 +55,7 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
 
   @Override
   public void changed(Commit commit, List<Change> changes) {
-    changes.forEach(change -> happened(SwarmEvent.of(commit, change), commit.after()));
+    changes.forEach(change -> publish(SwarmEvent.of(commit, change), commit.after()));
   }
 
   @Override
@@ -66,13 +66,13 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
 
   private record Listener(Predicate<EventJson> filter, Sink sink) {}
 
-  private synchronized void happened(SwarmEvent event, View after) {
+  private synchronized void publish(SwarmEvent event, View after) {
     EventJson json = EventJson.of(event, after);
     if (json == null) {
       return;
     }
     past.addLast(json);
-    if (past.size() > KEPT) {
+    if (past.size() > MAX_RETAINED_EVENTS) {
       past.removeFirst();
     }
     byte[] line = null;

@@ -52,7 +52,7 @@ public final class EventRoutes {
   }
 
   private Response events(Call call) {
-    boolean ofEngineOnly = access.isAlone() || access.isCutOff();
+    boolean ofEngineOnly = access.isOutsideSwarm() || access.isWorkerWithoutState();
     if (!ofEngineOnly) {
       access.member();
     }

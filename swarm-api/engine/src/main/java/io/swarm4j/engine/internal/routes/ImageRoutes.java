@@ -40,11 +40,12 @@ public final class ImageRoutes {
     routes
         .get("/images/json", READ, this::list)
         .get("/images/{name...}/json", READ, this::inspect)
-        .later("GET", "/distribution/{name...}/json", DEPLOY, new DistributionRoute(access)::answer)
-        .later("GET", "/system/df", READ, this::diskUse)
-        .later("POST", "/containers/prune", DEPLOY, nothingPruned("ContainersDeleted"))
-        .later("POST", "/images/prune", DEPLOY, nothingPruned("ImagesDeleted"))
-        .later("POST", "/build/prune", DEPLOY, nothingPruned("CachesDeleted"));
+        .addAsync(
+            "GET", "/distribution/{name...}/json", DEPLOY, new DistributionRoute(access)::answer)
+        .addAsync("GET", "/system/df", READ, this::diskUse)
+        .addAsync("POST", "/containers/prune", DEPLOY, nothingPruned("ContainersDeleted"))
+        .addAsync("POST", "/images/prune", DEPLOY, nothingPruned("ImagesDeleted"))
+        .addAsync("POST", "/build/prune", DEPLOY, nothingPruned("CachesDeleted"));
   }
 
   private Response list(Call call) {

@@ -53,11 +53,11 @@ public final class NetworkRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("GET", "/networks", READ, this::list)
-        .later("POST", "/networks/create", DEPLOY, this::create)
-        .later("POST", "/networks/prune", DEPLOY, JsonStreams.pruning(this::prune))
+        .addAsync("GET", "/networks", READ, this::list)
+        .addAsync("POST", "/networks/create", DEPLOY, this::create)
+        .addAsync("POST", "/networks/prune", DEPLOY, JsonStreams.pruning(this::prune))
         .get("/networks/{id}", READ, this::inspect)
-        .later("DELETE", "/networks/{id}", DEPLOY, this::remove);
+        .addAsync("DELETE", "/networks/{id}", DEPLOY, this::remove);
     if (access.engine() == null) {
       routes.post("/networks/{id}/disconnect", DEPLOY, this::disconnect);
     }
@@ -81,22 +81,23 @@ public final class NetworkRoutes {
             .filter(
                 network ->
                     !filters.has("dangling")
-                        || filters.truth("dangling", true) == isDangling(network, swarm))
+                        || filters.booleanValue("dangling", true) == isDangling(network, swarm))
             .toList();
     LocalEngine engine = access.engine();
     return engine == null
         ? CompletableFuture.completedFuture(Answers.list(found, NetworkJson::write))
-        : LocalEngine.orIfSilent(engine.list(call), Json.array())
+        : LocalEngine.orIfUnreachable(engine.list(call), Json.array())
             .thenApply(
                 theirs ->
-                    Answers.json(withoutOwn(theirs).addAll(Json.list(found, NetworkJson::write))));
+                    Answers.json(
+                        withoutSwarmNetworks(theirs).addAll(Json.list(found, NetworkJson::write))));
   }
 
   /**
    * Filters out the engine's local networks that implement swarm networks on this node, so that no
    * network is listed twice.
    */
-  private static ArrayNode withoutOwn(ArrayNode theirs) {
+  private static ArrayNode withoutSwarmNetworks(ArrayNode theirs) {
     ArrayNode others = Json.array();
     theirs.forEach(
         each -> {
@@ -137,10 +138,10 @@ public final class NetworkRoutes {
 
   private Response inspect(Call call) {
     String name = call.variable("id");
-    if (!isOfSwarm(call.request()) || access.isAlone()) {
+    if (!isOfSwarm(call.request()) || access.isOutsideSwarm()) {
       throw new ApiException(404, "network " + name + " not found");
     }
-    Network known = access.isCutOff() ? knownHere(access, name) : null;
+    Network known = access.isWorkerWithoutState() ? knownHere(access, name) : null;
     Swarm swarm = known == null ? access.member() : access.local();
     Network network = known == null ? find(swarm, name) : known;
     ObjectNode json = NetworkJson.write(network);
@@ -205,7 +206,7 @@ public final class NetworkRoutes {
   }
 
   private Response disconnect(Call call) {
-    if (!leavesByItself(call, access)) {
+    if (!namesStoppingTask(call, access)) {
       throw Objects.requireNonNull(EngineOnly.refusal(call.request(), access));
     }
     find(access.member(), call.variable("id")); // This throws if the network does not exist.
@@ -217,7 +218,7 @@ public final class NetworkRoutes {
    * Clients disconnect all containers before they remove a network, and such a task leaves the
    * network automatically.
    */
-  public static boolean leavesByItself(Call call, Access access) {
+  public static boolean namesStoppingTask(Call call, Access access) {
     String reference = call.body().text("Container", "");
     TaskContainers containers = TaskContainers.of(access);
     return containers.here().stream()
@@ -230,7 +231,7 @@ public final class NetworkRoutes {
 
   private static Network find(Swarm swarm, String reference) {
     Network found = swarm.networks().get(reference);
-    if (!Access.isMeant(reference, found.name(), found.id())) {
+    if (!Access.matchesReference(reference, found.name(), found.id())) {
       throw NotFoundException.of("network", reference);
     }
     return found;
@@ -245,13 +246,13 @@ public final class NetworkRoutes {
     Filters filters = call.filters("label", "label!", "until");
     // Leaves swarm null on a worker node, so that only the container engine's networks are pruned.
     // A worker cannot remove the swarm's networks.
-    Swarm swarm = access.isCutOff() ? null : access.swarm();
+    Swarm swarm = access.isWorkerWithoutState() ? null : access.swarm();
     Instant before = before(filters, access.seat().time().now());
     LocalEngine engine = access.engine();
     CompletionStage<ObjectNode> theirs =
         engine == null
             ? CompletableFuture.completedFuture(Json.object())
-            : LocalEngine.orIfSilent(engine.read(sparingOurs(call)), Json.object());
+            : LocalEngine.orIfUnreachable(engine.read(excludingSwarmNetworks(call)), Json.object());
     return theirs
         .thenCompose(
             answer ->
@@ -269,7 +270,7 @@ public final class NetworkRoutes {
    * engine keeps only the networks that have all listed labels, so adding a label would expose the
    * networks that the client wanted to keep.
    */
-  private static Call sparingOurs(Call call) {
+  private static Call excludingSwarmNetworks(Call call) {
     Map<String, Set<String>> filters = FilterJson.read(call.query().get("filters", ""));
     filters.putIfAbsent("label!", Set.of(KernelDocker.NETWORK_LABEL));
     return call.with(call.request().withParameter("filters", FilterJson.write(filters)));

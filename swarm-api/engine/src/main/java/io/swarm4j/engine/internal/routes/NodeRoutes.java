@@ -38,8 +38,8 @@ public final class NodeRoutes {
     routes
         .get("/nodes", READ, this::list)
         .get("/nodes/{id}", OPERATOR, this::inspect)
-        .later("POST", "/nodes/{id}/update", OPERATOR, this::update)
-        .later("DELETE", "/nodes/{id}", OPERATOR, this::remove);
+        .addAsync("POST", "/nodes/{id}/update", OPERATOR, this::update)
+        .addAsync("DELETE", "/nodes/{id}", OPERATOR, this::remove);
   }
 
   private Response list(Call call) {

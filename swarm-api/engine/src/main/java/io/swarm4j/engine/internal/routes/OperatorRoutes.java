@@ -39,15 +39,15 @@ public final class OperatorRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("GET", "/swarm4j/doctor", OPERATOR, call -> examine(false))
-        .later("POST", "/swarm4j/doctor", OPERATOR, call -> examine(true))
-        .get("/swarm4j/explain", READ, call -> text(Accounts.ofAll(access)))
+        .addAsync("GET", "/swarm4j/doctor", OPERATOR, call -> examine(false))
+        .addAsync("POST", "/swarm4j/doctor", OPERATOR, call -> examine(true))
+        .get("/swarm4j/explain", READ, call -> text(StatusReports.ofAll(access)))
         .get(
             "/swarm4j/explain/{name}",
             READ,
-            call -> text(Accounts.of(access, call.variable("name"))))
-        .later("POST", "/swarm4j/services/{name}/promote", DEPLOY, this::promote)
-        .later("POST", "/swarm4j/services/{name}/abort", DEPLOY, this::abort)
+            call -> text(StatusReports.of(access, call.variable("name"))))
+        .addAsync("POST", "/swarm4j/services/{name}/promote", DEPLOY, this::promote)
+        .addAsync("POST", "/swarm4j/services/{name}/abort", DEPLOY, this::abort)
         .post("/swarm4j/backup", OPERATOR, this::backup)
         .post("/swarm4j/finish-upgrade", OPERATOR, this::finishUpgrade);
   }
@@ -70,7 +70,7 @@ public final class OperatorRoutes {
         }
       }
       View view = Access.allScopes(whole).view();
-      found.addAll(shortages(view));
+      found.addAll(allocationProblems(view));
       found.addAll(missingData(view));
       found.addAll(UnrecordedVolumes.findings(view));
     }
@@ -100,7 +100,7 @@ public final class OperatorRoutes {
    * Returns a message for each service whose tasks are waiting for the allocation of a network,
    * address or port.
    */
-  private static List<String> shortages(View view) {
+  private static List<String> allocationProblems(View view) {
     return view.tasks().stream()
         .filter(
             task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Allocation)

@@ -35,15 +35,15 @@ public final class PayloadRoutes {
   public void addTo(Routes routes) {
     routes
         .get("/secrets", READ, this::listSecrets)
-        .later("POST", "/secrets/create", DEPLOY, this::createSecret)
+        .addAsync("POST", "/secrets/create", DEPLOY, this::createSecret)
         .get("/secrets/{id}", READ, this::inspectSecret)
-        .later("POST", "/secrets/{id}/update", DEPLOY, this::updateSecret)
-        .later("DELETE", "/secrets/{id}", DEPLOY, this::removeSecret)
+        .addAsync("POST", "/secrets/{id}/update", DEPLOY, this::updateSecret)
+        .addAsync("DELETE", "/secrets/{id}", DEPLOY, this::removeSecret)
         .get("/configs", READ, this::listConfigs)
-        .later("POST", "/configs/create", DEPLOY, this::createConfig)
+        .addAsync("POST", "/configs/create", DEPLOY, this::createConfig)
         .get("/configs/{id}", READ, this::inspectConfig)
-        .later("POST", "/configs/{id}/update", DEPLOY, this::updateConfig)
-        .later("DELETE", "/configs/{id}", DEPLOY, this::removeConfig);
+        .addAsync("POST", "/configs/{id}/update", DEPLOY, this::updateConfig)
+        .addAsync("DELETE", "/configs/{id}", DEPLOY, this::removeConfig);
   }
 
   private Response listSecrets(Call call) {
@@ -109,7 +109,7 @@ public final class PayloadRoutes {
   private CompletionStage<Response> updateSecret(Call call) {
     Swarm swarm = access.swarm();
     long version = call.objectVersion("secret");
-    Secret present = whole(swarm, swarm.secrets().get(call.variable("id")));
+    Secret present = withData(swarm, swarm.secrets().get(call.variable("id")));
     Fields body = call.body().orText("Name", present.spec()::name);
     SecretSpec wanted = PayloadJson.secret(body, present.spec().data());
     body.end();
@@ -125,7 +125,7 @@ public final class PayloadRoutes {
    * Returns the stored secret including its data, which the lookup API omits. An update needs the
    * data to verify that the client has not changed it.
    */
-  private static Secret whole(Swarm swarm, Secret shown) {
+  private static Secret withData(Swarm swarm, Secret shown) {
     Secret stored = swarm.view().secret(shown.id());
     return stored == null ? shown : stored;
   }

@@ -60,10 +60,10 @@ public final class ServiceRoutes {
   public void addTo(Routes routes) {
     routes
         .get("/services", READ, this::list)
-        .later("POST", "/services/create", DEPLOY, this::create)
+        .addAsync("POST", "/services/create", DEPLOY, this::create)
         .get("/services/{id}", READ, this::inspect)
-        .later("POST", "/services/{id}/update", DEPLOY, this::update)
-        .later("DELETE", "/services/{id}", DEPLOY, this::remove);
+        .addAsync("POST", "/services/{id}/update", DEPLOY, this::update)
+        .addAsync("DELETE", "/services/{id}", DEPLOY, this::remove);
   }
 
   private Response list(Call call) {
@@ -178,7 +178,7 @@ public final class ServiceRoutes {
     return swarm
         .services()
         .asGiven()
-        .updateAsync(id, version, with(login, SwapFields.kept(call, spec, present.spec())))
+        .updateAsync(id, version, with(login, SwapFields.preserveSwap(call, spec, present.spec())))
         .thenApply(service -> updated(warnings(body, spec)));
   }
 
@@ -202,7 +202,7 @@ public final class ServiceRoutes {
     String reference = call.variable("id");
     Service found = swarm.services().get(reference);
     if (GuestServices.isGuest(found.spec())
-        || !Access.isMeant(reference, found.name(), found.id())) {
+        || !Access.matchesReference(reference, found.name(), found.id())) {
       throw NotFoundException.of("service", reference);
     }
     return found;

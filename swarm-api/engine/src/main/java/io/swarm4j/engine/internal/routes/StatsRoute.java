@@ -46,7 +46,7 @@ public final class StatsRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.later("GET", "/containers/{id}/stats", READ, this::stats);
+    routes.addAsync("GET", "/containers/{id}/stats", READ, this::stats);
   }
 
   private CompletionStage<Response> stats(Call call) {

@@ -141,7 +141,7 @@ final class StoredVolumes {
         && filters.is("driver", "local")
         && filters.labels("label", Map.of())
         && (!filters.has("dangling")
-            || filters.truth("dangling", true)
+            || filters.booleanValue("dangling", true)
                 == (volume.claims().isEmpty() && VolumeCatalog.users(view, volume).isEmpty()));
   }
 

@@ -44,7 +44,7 @@ final class SwapFields {
    * is dropped if the update removes the memory limit, because swap is granted in addition to that
    * limit.
    */
-  static ServiceSpec kept(Call call, ServiceSpec asked, ServiceSpec present) {
+  static ServiceSpec preserveSwap(Call call, ServiceSpec asked, ServiceSpec present) {
     if (call.version().hasAdditionsOf(SINCE)) {
       return asked;
     }

@@ -96,7 +96,7 @@ public final class SwarmRoutes {
     if (body.flag("ForceNewCluster")
         && access.seat().isManager()
         && access.seat().standing() == NodeSeat.Standing.ACTIVE) {
-      return continueAlone(body, options);
+      return forceNewCluster(body, options);
     }
     ClusterSpec settings = EntryJson.settings(body, access.seat().initialSettings());
     body.end();
@@ -110,7 +110,7 @@ public final class SwarmRoutes {
    * its existing swarm and applies the settings in the request. The request is rejected if the
    * swarm has other managers, or if it would change the manager's address.
    */
-  private Response continueAlone(Fields body, EntryOptions options) {
+  private Response forceNewCluster(Fields body, EntryOptions options) {
     View view = access.local().knownView();
     List<Node> managers =
         view.nodes().stream().filter(node -> node.role() == NodeRole.MANAGER).toList();

@@ -43,12 +43,12 @@ public final class SystemRoutes {
   public void addTo(Routes routes) {
     routes
         .get("/_ping", READ, this::ping)
-        .later("HEAD", "/_ping", READ, call -> CompletableFuture.completedFuture(ping(call)))
-        .later("GET", "/version", READ, this::version)
-        .later("GET", "/info", READ, this::info)
+        .addAsync("HEAD", "/_ping", READ, call -> CompletableFuture.completedFuture(ping(call)))
+        .addAsync("GET", "/version", READ, this::version)
+        .addAsync("GET", "/info", READ, this::info)
         // Only a container engine has plugins.
         .get("/plugins", READ, call -> Answers.json(Json.array()))
-        .later("POST", "/auth", READ, new LoginRoute(access)::answer);
+        .addAsync("POST", "/auth", READ, new LoginRoute(access)::answer);
   }
 
   private Response ping(Call call) {
@@ -107,7 +107,7 @@ public final class SystemRoutes {
     ObjectNode details = engine.putObject("Details");
     for (ObjectNode target : List.of(node, details)) {
       target
-          .put("ApiVersion", access.newestHeard().toString())
+          .put("ApiVersion", access.newestKnown().toString())
           .put("MinAPIVersion", ApiVersion.OLDEST.toString())
           .put("Os", description().platform().os())
           .put("Arch", description().platform().architecture())

@@ -108,7 +108,7 @@ public final class TaskRoutes {
         && filters.any("desired-state", state -> state.equalsIgnoreCase(task.desiredState().text()))
         && filters.is("runtime", "container")
         && (!filters.has("label") || hasLabels(task, filters, view))
-        && (!filters.truth("_up-to-date", false) || isUpToDate(task, view));
+        && (!filters.booleanValue("_up-to-date", false) || isUpToDate(task, view));
   }
 
   private static boolean isState(String text) {

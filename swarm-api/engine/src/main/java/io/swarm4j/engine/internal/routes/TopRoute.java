@@ -34,7 +34,7 @@ public final class TopRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.later("GET", "/containers/{id}/top", READ, this::top);
+    routes.addAsync("GET", "/containers/{id}/top", READ, this::top);
   }
 
   private CompletionStage<Response> top(Call call) {

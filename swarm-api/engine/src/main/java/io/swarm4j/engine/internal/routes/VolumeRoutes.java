@@ -42,14 +42,14 @@ public final class VolumeRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("GET", "/volumes", READ, this::list)
-        .later("GET", "/volumes/{id}", READ, this::inspect)
-        .later("DELETE", "/volumes/{id}", ADMINISTER, this::remove)
-        .later("POST", "/volumes/prune", ADMINISTER, JsonStreams.pruning(this::prune));
+        .addAsync("GET", "/volumes", READ, this::list)
+        .addAsync("GET", "/volumes/{id}", READ, this::inspect)
+        .addAsync("DELETE", "/volumes/{id}", ADMINISTER, this::remove)
+        .addAsync("POST", "/volumes/prune", ADMINISTER, JsonStreams.pruning(this::prune));
   }
 
   private Volumes volumes() {
-    return access.isAlone() || access.isTenant()
+    return access.isOutsideSwarm() || access.isTenant()
         ? Volumes.NONE
         : access.local().nodes().volumes(access.seat().nodeId());
   }
@@ -80,7 +80,8 @@ public final class VolumeRoutes {
                     .filter(
                         each ->
                             !filters.has("dangling")
-                                || filters.truth("dangling", true) != uses.containsKey(each.name()))
+                                || filters.booleanValue("dangling", true)
+                                    != uses.containsKey(each.name()))
                     .toList())
         .thenApply(
             found -> {
@@ -222,12 +223,12 @@ public final class VolumeRoutes {
    */
   private CompletionStage<Response> prune(Call call) {
     Filters filters = call.filters("all", "label", "label!");
-    boolean all = filters.has("all") && filters.truth("all", true);
+    boolean all = filters.has("all") && filters.booleanValue("all", true);
     CompletionStage<List<Volume>> unwanted =
         all && filters.labels("label", Map.of())
             ? volumes().list()
             : CompletableFuture.completedFuture(List.of());
-    Set<String> used = access.isAlone() ? Set.of() : uses().keySet();
+    Set<String> used = access.isOutsideSwarm() ? Set.of() : uses().keySet();
     return unwanted
         .thenCompose(
             found -> {

@@ -68,7 +68,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   private final Supplier<UnavailableException> absence;
   private final List<CompletableFuture<Host>> waits = new ArrayList<>();
   private final Set<Watch> watches = new LinkedHashSet<>();
-  private volatile @Nullable Host present;
+  private volatile @Nullable Host currentHost;
   private boolean ended;
 
   /**
@@ -92,10 +92,10 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   public void use(@Nullable Host host) {
     List<CompletableFuture<Host>> released;
     synchronized (this) {
-      if (ended || host == present) {
+      if (ended || host == currentHost) {
         return;
       }
-      present = host;
+      currentHost = host;
       List.copyOf(watches).forEach(watch -> watch.moveTo(host));
       released = host == null ? List.of() : List.copyOf(waits);
     }
@@ -116,12 +116,12 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   }
 
   private <T> CompletionStage<T> withHost(Function<Host, CompletionStage<T>> call) {
-    Host host = present;
+    Host host = currentHost;
     return host != null ? call.apply(host) : awaitHost().thenCompose(call);
   }
 
   private synchronized CompletionStage<Host> awaitHost() {
-    Host host = present;
+    Host host = currentHost;
     if (host != null) {
       return CompletableFuture.completedFuture(host);
     }
@@ -141,7 +141,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   }
 
   private Host require() {
-    Host host = present;
+    Host host = currentHost;
     if (host == null) {
       throw absence.get();
     }
@@ -149,7 +149,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   }
 
   private <T> T orElse(Function<Host, T> read, T otherwise) {
-    Host host = present;
+    Host host = currentHost;
     return host == null ? otherwise : read.apply(host);
   }
 
@@ -227,7 +227,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   }
 
   private synchronized Watch begin(Watch watch) {
-    Host host = present;
+    Host host = currentHost;
     if (host != null) {
       watch.open = watch.open(host.state());
     }

@@ -133,10 +133,10 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
       if (ended) {
         handle(id, lost("the connection to the leader at " + address + " was lost"));
       }
-      return part -> say(id, node, part);
+      return part -> sendPart(id, node, part);
     }
 
-    private synchronized void say(long id, NodeId node, ToTask part) {
+    private synchronized void sendPart(long id, NodeId node, ToTask part) {
       boolean open =
           part instanceof ToTask.Cancel ? receivers.remove(id) != null : receivers.containsKey(id);
       if (open) {

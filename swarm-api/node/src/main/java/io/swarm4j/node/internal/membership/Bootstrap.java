@@ -95,7 +95,7 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
     host.join(part.leads());
     NodeIdentity identity = credentials.identity();
     AddressPlan plan = part.network().plan();
-    tellUnusedPools(plan);
+    warnAboutUnusedPools(plan);
     String address = plan.isLeased() ? plan.nodeAddress(1) : "";
     Cluster cluster =
         new Cluster(identity.cluster(), Meta.NEW, settings.cluster(), authority, null);
@@ -105,16 +105,16 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
                 host.context(),
                 tx -> {
                   plan.bootstrap(
-                      tx, part.manager().control().ids(), ClusterApi.locked(cluster, true));
-                  Node first = firstNode(identity.node(), settings, address, part.whereabouts());
+                      tx, part.manager().control().ids(), ClusterApi.syncUnlockKey(cluster, true));
+                  Node first = firstNode(identity.node(), settings, address, part.ownAddresses());
                   return tx.put(first.withSpec(first.spec().withAvailability(availability)));
                 }));
-    String raft = part.whereabouts().raft();
+    String raft = part.ownAddresses().raft();
     return new Memory(settings.hostname(), address, List.of(part.address().toString()))
         .withRaft(raft, Map.of(identity.node().toString(), raft));
   }
 
-  private void tellUnusedPools(AddressPlan plan) {
+  private void warnAboutUnusedPools(AddressPlan plan) {
     List<Subnet> pools = settings.cluster().addressPools();
     if (plan.isLeased() && !pools.equals(ClusterSpec.DEFAULT.addressPools())) {
       LOG.warn(

@@ -27,7 +27,7 @@ public final class DataPlanes {
   public static void requireAddress(NodeSettings settings) {
     NodeNetwork own = settings.runtime().network();
     if (own != null) {
-      place(own, settings);
+      configureDataPath(own, settings);
     }
   }
 
@@ -35,7 +35,7 @@ public final class DataPlanes {
    * Passes the node's data path address to the data plane, and returns the IP address of the node.
    * This method may block on a DNS lookup.
    */
-  public static String place(NodeNetwork own, NodeSettings settings) {
+  public static String configureDataPath(NodeNetwork own, NodeSettings settings) {
     String node =
         own.address().isEmpty()
             ? lookUp("advertise", Advertised.address(settings, 0).host())

@@ -65,14 +65,14 @@ public final class Departures {
     if (node == null) {
       return new Drained(false, false, List.of());
     }
-    NodeSpec spec = request.begin() ? drained(tx, node) : back(node.spec());
+    NodeSpec spec = request.begin() ? drained(tx, node) : afterRestart(node.spec());
     if (!spec.equals(node.spec())) {
       tx.put(node.withSpec(spec));
     }
     return new Drained(
         spec.availability() == Availability.DRAIN,
         isDrainedForItsStop(spec),
-        tx.tasksOn(id).stream().filter(task -> stays(tx, task)).map(Task::id).toList());
+        tx.tasksOn(id).stream().filter(task -> cannotMove(tx, task)).map(Task::id).toList());
   }
 
   /**
@@ -80,7 +80,7 @@ public final class Departures {
    * constraints. Nodes that are down or full count as possible targets, because they may become
    * available during the drain.
    */
-  private static boolean stays(State state, Task task) {
+  private static boolean cannotMove(State state, Task task) {
     Service service = state.service(task.serviceId());
     if (service == null || !task.isDesiredAlive()) {
       return false;
@@ -108,7 +108,7 @@ public final class Departures {
    * own availability to {@code DRAIN} for the shutdown, the availability becomes {@code ACTIVE}
    * again.
    */
-  static NodeSpec back(NodeSpec spec) {
+  static NodeSpec afterRestart(NodeSpec spec) {
     Map<String, String> labels = new HashMap<>(spec.labels());
     labels.remove(STOPPED);
     return spec.withLabels(labels)

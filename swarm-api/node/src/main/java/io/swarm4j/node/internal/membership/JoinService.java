@@ -51,7 +51,7 @@ public final class JoinService {
    * The number of recent join requests that are remembered, so that a retried request does not
    * create a second node.
    */
-  private static final int MAX_REMEMBERED = 1000;
+  private static final int MAX_REMEMBERED_REQUESTS = 1000;
 
   private final Manager manager;
   private final CertificateIssuer issuer;
@@ -63,7 +63,7 @@ public final class JoinService {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Payload, NodeId> eldest) {
-          return size() > MAX_REMEMBERED;
+          return size() > MAX_REMEMBERED_REQUESTS;
         }
       };
 
@@ -106,7 +106,7 @@ public final class JoinService {
                         members,
                         address,
                         hostname,
-                        spec -> newNode(tx, hostname, Departures.back(spec), address))))
+                        spec -> newNode(tx, hostname, Departures.afterRestart(spec), address))))
         .thenCompose(
             node ->
                 node.isEmpty()

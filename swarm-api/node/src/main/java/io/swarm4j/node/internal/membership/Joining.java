@@ -108,7 +108,7 @@ public final class Joining {
             calls -> calls.call(NodeProtocol.JOIN, request, LIMIT));
     Result joined = Result.of(pair, admission);
     if (admission.availability() != availability) {
-      takeBack(settings, joined);
+      withdraw(settings, joined);
       throw new ConflictException(
           "this node cannot join with the availability "
               + availability.name().toLowerCase(Locale.ROOT)
@@ -122,7 +122,7 @@ public final class Joining {
    * Asks the leader to remove a node that was admitted but could not complete its join. A failure
    * is only logged.
    */
-  public static void takeBack(NodeSettings settings, Result joined) {
+  public static void withdraw(NodeSettings settings, Result joined) {
     LeaveRequest request = new LeaveRequest("node has failed to join");
     try {
       Done done =

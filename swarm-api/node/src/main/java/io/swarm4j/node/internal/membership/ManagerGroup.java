@@ -260,15 +260,15 @@ public final class ManagerGroup {
    * key rotation.
    */
   public void askForKeysBy(LeaderCalls calls) {
-    missing.askBy(calls);
+    missing.fetchThrough(calls);
   }
 
   /**
    * Restricts Raft connections to nodes that are managers according to the state of {@code
    * manager}.
    */
-  public void admitBy(Manager manager) {
-    authorizer.judgeBy(manager);
+  public void authorizePeersWith(Manager manager) {
+    authorizer.authorizeWith(manager);
   }
 
   /**
@@ -342,7 +342,7 @@ public final class ManagerGroup {
    * Returns the managers whose Raft members respond to this manager. The result is meaningful only
    * on the leader.
    */
-  public Set<NodeId> answering() {
+  public Set<NodeId> reachableManagers() {
     return log.members().stream()
         .filter(RaftMember::reachable)
         .map(member -> NodeId.parse(member.id()))
@@ -427,7 +427,7 @@ public final class ManagerGroup {
   }
 
   /** Saves the known Raft addresses in the data directory, so that they survive a restart. */
-  public void remember() {
+  public void saveAddresses() {
     directory.update(memory -> memory.withRaft(own.toString(), known));
   }
 

@@ -30,7 +30,7 @@ record NodeLimit(long heapBytes, LongSupplier openFiles) {
    * for another node. Smaller swarms skip the check, because reading the limit on open files loads
    * a library.
    */
-  private static final int ALWAYS = 100;
+  private static final int UNCHECKED_NODES = 100;
 
   static NodeLimit ofThisProcess() {
     return new NodeLimit(Runtime.getRuntime().maxMemory(), NodeLimit::openFileLimit);
@@ -50,7 +50,7 @@ record NodeLimit(long heapBytes, LongSupplier openFiles) {
    *     names the limit
    */
   void requireRoom(int nodes) {
-    if (nodes < ALWAYS) {
+    if (nodes < UNCHECKED_NODES) {
       return;
     }
     if (nodes >= (heapBytes - OTHER_HEAP) / HEAP_PER_NODE) {

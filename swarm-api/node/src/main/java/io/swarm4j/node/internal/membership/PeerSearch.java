@@ -105,7 +105,7 @@ public final class PeerSearch {
    *
    * @return this manager's own addresses, as the reply to the caller
    */
-  public ManageRequest called(NodeId caller, ManageRequest there) {
+  public ManageRequest handleLocate(NodeId caller, ManageRequest there) {
     HostPort.parse(there.address());
     if (leaderless.getAsBoolean() && group.suggest(caller, HostPort.parse(there.raft()))) {
       known.suggest(caller, there.address());
@@ -125,6 +125,6 @@ public final class PeerSearch {
             (answer, failure) ->
                 failure == null
                     ? now.equals(answer)
-                    : Waiting.cause(failure) instanceof Refusal refusal && refusal.isPassing());
+                    : Waiting.cause(failure) instanceof Refusal refusal && refusal.isTransient());
   }
 }

@@ -108,14 +108,14 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
     KeyPair pair = CertificateAuthority.newKey();
     byte[] request = CertificateAuthority.request(pair);
     var chain =
-        SwarmAuthority.signsElsewhere(authority)
+        SwarmAuthority.isExternal(authority)
             ? SwarmAuthority.ask(
                 settings.externalAuthority(), request, identity, cluster.spec().certificateExpiry())
             : SwarmAuthority.signer(authority, settings.time())
                 .issue(request, identity, cluster.spec().certificateExpiry());
     open(
         directory -> {
-          if (directory.memory() != null) {
+          if (directory.savedMembership() != null) {
             throw new ConflictException(
                 settings.directory()
                     + " already contains the state of a node; restore into an empty directory");
@@ -160,7 +160,7 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
                             tx.delete(node.id());
                           });
                   if (tx.node(self) == null) {
-                    tx.put(Bootstrap.firstNode(self, settings, "", part.whereabouts()));
+                    tx.put(Bootstrap.firstNode(self, settings, "", part.ownAddresses()));
                   }
                   return self;
                 }));

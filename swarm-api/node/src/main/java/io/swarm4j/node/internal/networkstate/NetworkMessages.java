@@ -38,7 +38,7 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
    * The target number of objects in one network state message. The leader buffers roughly this many
    * objects for a worker node that reads slowly.
    */
-  static final int PART = 1000;
+  static final int OBJECTS_PER_MESSAGE = 1000;
 
   /**
    * Returns the messages that bring a worker's copy of the network state up to date at the start of
@@ -122,7 +122,7 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   }
 
   private List<FromManager> messages(List<Step> steps, boolean otherServices) {
-    boolean restart = otherServices || steps.size() > PART;
+    boolean restart = otherServices || steps.size() > OBJECTS_PER_MESSAGE;
     if (steps.isEmpty()) {
       return List.of();
     } else if (resumable) {
@@ -180,7 +180,7 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
       // a whole message, unless it is the last batch.
       List<Id> bases = new ArrayList<>();
       int size = 0;
-      while (size < PART && rest.hasNext()) {
+      while (size < OBJECTS_PER_MESSAGE && rest.hasNext()) {
         ObjectBatch batch = rest.next();
         size += batch.size();
         puts.add(batch.puts());
@@ -204,8 +204,8 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   }
 
   private static <T> List<List<T>> parts(List<T> all) {
-    return IntStream.iterate(0, from -> from < all.size(), from -> from + PART)
-        .mapToObj(from -> all.subList(from, Math.min(all.size(), from + PART)))
+    return IntStream.iterate(0, from -> from < all.size(), from -> from + OBJECTS_PER_MESSAGE)
+        .mapToObj(from -> all.subList(from, Math.min(all.size(), from + OBJECTS_PER_MESSAGE)))
         .toList();
   }
 }

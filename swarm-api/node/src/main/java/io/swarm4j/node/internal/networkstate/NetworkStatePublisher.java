@@ -43,7 +43,7 @@ public final class NetworkStatePublisher {
    * The threshold for batching. After an update has been sent to more worker nodes than this, the
    * publisher pauses and combines further changes into one update.
    */
-  static final int FEW = 50;
+  static final int MAX_WORKERS_WITHOUT_PAUSE = 50;
 
   /**
    * The number of pauses for which changes that affect only node objects are held back. The
@@ -93,7 +93,7 @@ public final class NetworkStatePublisher {
     if (earlier != null) {
       byTopic.remove(earlier, earlier.interest().topics());
     }
-    reconsider(subscription, null);
+    updateInterest(subscription, null);
   }
 
   /** Returns whether the worker currently has a subscription. */
@@ -165,14 +165,14 @@ public final class NetworkStatePublisher {
     urgent = false;
     int told = 0;
     if (table == null) {
-      takeTouched().forEach(subscription -> reconsider(subscription, null));
+      takeTouched().forEach(subscription -> updateInterest(subscription, null));
     } else {
       Collection<Update> updates = table.advance(views.get(), changed);
       changed.clear();
       updates.forEach(update -> touch(update.latest()));
       told = send(new Publication(table, updates));
     }
-    if (told > FEW) {
+    if (told > MAX_WORKERS_WITHOUT_PAUSE) {
       pauses = PAUSES_FOR_NODES;
       pause(ManagerNetwork.PAUSE_PER_NODE.multipliedBy(told));
     }
@@ -185,7 +185,7 @@ public final class NetworkStatePublisher {
   private int send(Publication publication) {
     Set<NetworkSubscription> told = new HashSet<>();
     for (NetworkSubscription each : takeTouched()) {
-      if (reconsider(each, publication)) {
+      if (updateInterest(each, publication)) {
         told.add(each);
       }
     }
@@ -238,7 +238,7 @@ public final class NetworkStatePublisher {
    *     sent nothing so far
    * @return whether the selection has changed, in which case the node is now up to date
    */
-  private boolean reconsider(NetworkSubscription subscription, @Nullable Publication unsent) {
+  private boolean updateInterest(NetworkSubscription subscription, @Nullable Publication unsent) {
     View view = table == null ? views.get() : table.view();
     NetworkInterest next = NetworkInterest.of(subscription.node, view);
     if (next.equals(subscription.interest())) {

@@ -72,7 +72,7 @@ public final class SavedNetworkState implements AutoCloseable {
    * a large state is saved less often. The pause deliberately ignores how long the last write took.
    * Writes are slow on a busy machine, and that is where a crash is most likely.
    */
-  private static final Duration REST_PER_OBJECT = Duration.ofNanos(200_000);
+  private static final Duration PAUSE_PER_OBJECT = Duration.ofNanos(200_000);
 
   /**
    * The revision that is given to the network state that this node saves on disk. It is lower than
@@ -112,11 +112,11 @@ public final class SavedNetworkState implements AutoCloseable {
   }
 
   public void start() {
-    loop.schedule(TIMEOUT, this::recall);
+    loop.schedule(TIMEOUT, this::load);
     loop.schedule(PERIOD, this::check);
   }
 
-  private synchronized void recall() {
+  private synchronized void load() {
     if (closed || state.view().revision() != 0 || !Files.exists(file)) {
       return;
     }
@@ -159,7 +159,7 @@ public final class SavedNetworkState implements AutoCloseable {
       new Wait().begin(before);
       return;
     }
-    Duration rest = REST_PER_OBJECT.multipliedBy(saved.size());
+    Duration rest = PAUSE_PER_OBJECT.multipliedBy(saved.size());
     loop.schedule(rest.compareTo(PERIOD) > 0 ? rest : PERIOD, this::check);
   }
 

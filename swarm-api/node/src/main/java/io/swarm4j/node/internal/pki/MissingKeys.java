@@ -24,7 +24,7 @@ public final class MissingKeys implements Supplier<KeyRing> {
 
   private volatile @Nullable LeaderCalls calls;
 
-  public void askBy(LeaderCalls way) {
+  public void fetchThrough(LeaderCalls way) {
     calls = way;
   }
 

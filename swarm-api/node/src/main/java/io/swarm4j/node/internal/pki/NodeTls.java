@@ -67,7 +67,7 @@ public final class NodeTls {
   public static SslContext server(Source own) {
     return build(
         SslContextBuilder.forServer(new OwnKey(own)).clientAuth(ClientAuth.OPTIONAL),
-        new JudgedLater());
+        new TrustAnyCertificate());
   }
 
   /**
@@ -75,7 +75,7 @@ public final class NodeTls {
    * supplier creates a new context whenever the node's credentials change.
    */
   public static Supplier<SslContext> client(Source own, Time time) {
-    return new OfTheMoment(own, time);
+    return new CachedSslContext(own, time);
   }
 
   /**
@@ -93,7 +93,7 @@ public final class NodeTls {
    * together with the server's certificate.
    */
   public static SslContext meeting(Source own) {
-    return client(new OwnKey(own), new JudgedLater());
+    return client(new OwnKey(own), new TrustAnyCertificate());
   }
 
   /**
@@ -130,7 +130,7 @@ public final class NodeTls {
    */
   public static RaftTls raft(
       Source own, Time time, Function<X509Certificate, BooleanSupplier> standing) {
-    return new RaftTls(new OwnKey(own), new PresentManagers(own, time, standing), standing);
+    return new RaftTls(new OwnKey(own), new CurrentManagers(own, time, standing), standing);
   }
 
   /**
@@ -153,13 +153,13 @@ public final class NodeTls {
    * needed because TLS resumes the sessions of a context, and a resumed session keeps its original
    * certificate.
    */
-  private static final class OfTheMoment implements Supplier<SslContext> {
+  private static final class CachedSslContext implements Supplier<SslContext> {
     private final Source own;
     private final Time time;
     private @Nullable NodeCredentials used;
     private @Nullable SslContext context;
 
-    OfTheMoment(Source own, Time time) {
+    CachedSslContext(Source own, Time time) {
       this.own = own;
       this.time = time;
     }
@@ -239,7 +239,7 @@ public final class NodeTls {
    * The base class of the trust managers for nodes, which check only the certificate chain. Host
    * names and lists of accepted issuers are not used.
    */
-  private abstract static class Judge extends X509ExtendedTrustManager {
+  private abstract static class ChainTrustManager extends X509ExtendedTrustManager {
 
     abstract void judge(X509Certificate[] chain) throws CertificateException;
 
@@ -289,7 +289,7 @@ public final class NodeTls {
    * A trust manager that accepts every certificate. The peer is authenticated after the handshake,
    * by {@code AuthInterceptor} or by a proof of the cluster secret.
    */
-  private static final class JudgedLater extends Judge {
+  private static final class TrustAnyCertificate extends ChainTrustManager {
     @Override
     void judge(X509Certificate[] chain) {
       // Accepts every certificate, so that the TLS handshake succeeds. The peer is authenticated
@@ -297,7 +297,7 @@ public final class NodeTls {
     }
   }
 
-  private static final class ManagersOfMySwarm extends Judge {
+  private static final class ManagersOfMySwarm extends ChainTrustManager {
     private final Source own;
     private final Time time;
 
@@ -318,7 +318,7 @@ public final class NodeTls {
     }
   }
 
-  private static final class OneNode extends Judge {
+  private static final class OneNode extends ChainTrustManager {
     private final Source own;
     private final Time time;
     private final NodeId other;
@@ -347,11 +347,11 @@ public final class NodeTls {
    * A trust manager that accepts only current managers. It rejects a demoted or removed manager
    * even if its certificate is still valid.
    */
-  private static final class PresentManagers extends Judge {
-    private final Judge certificates;
+  private static final class CurrentManagers extends ChainTrustManager {
+    private final ChainTrustManager certificates;
     private final Function<X509Certificate, BooleanSupplier> standing;
 
-    PresentManagers(Source own, Time time, Function<X509Certificate, BooleanSupplier> standing) {
+    CurrentManagers(Source own, Time time, Function<X509Certificate, BooleanSupplier> standing) {
       this.certificates = new ManagersOfMySwarm(own, time);
       this.standing = standing;
     }
@@ -366,7 +366,7 @@ public final class NodeTls {
     }
   }
 
-  private static final class ManagersByToken extends Judge {
+  private static final class ManagersByToken extends ChainTrustManager {
     private final JoinToken token;
     private final Time time;
 

@@ -13,30 +13,30 @@ import java.util.List;
  */
 public final class OwnCredentials implements NodeTls.Source {
   private final NodeDirectory directory;
-  private volatile NodeCredentials present;
+  private volatile NodeCredentials current;
 
-  public OwnCredentials(NodeDirectory directory, NodeCredentials present) {
+  public OwnCredentials(NodeDirectory directory, NodeCredentials current) {
     this.directory = directory;
-    this.present = present;
+    this.current = current;
   }
 
   @Override
   public NodeCredentials credentials() {
-    return present;
+    return current;
   }
 
   /** Saves the renewed credentials, and uses them from now on. */
   public synchronized void replace(NodeCredentials renewed) {
     directory.save(renewed);
-    present = renewed;
+    current = renewed;
   }
 
   /** Replaces the trusted root certificates, and returns whether they have changed. */
   public synchronized boolean trust(Trust roots) {
-    if (roots.equals(present.trust())) {
+    if (roots.equals(current.trust())) {
       return false;
     }
-    replace(new NodeCredentials(present.key(), present.chain(), roots));
+    replace(new NodeCredentials(current.key(), current.chain(), roots));
     return true;
   }
 
@@ -45,7 +45,7 @@ public final class OwnCredentials implements NodeTls.Source {
    * reports to the managers.
    */
   public NodeDescription.Trust describe() {
-    NodeCredentials now = present;
+    NodeCredentials now = current;
     List<java.security.cert.X509Certificate> roots = now.trust().roots();
     return new NodeDescription.Trust(
         Certificates.fingerprint(roots.get(0)), issuer(now), now.expires());

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftPeerAuthorizer implements Function<X509Certificate, BooleanSupplier> {
   /** The tolerated clock skew between managers. */
-  private static final Duration SLACK = Duration.ofSeconds(5);
+  private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
 
   private volatile @Nullable Manager manager;
 
@@ -33,7 +33,7 @@ public final class RaftPeerAuthorizer implements Function<X509Certificate, Boole
    * Authorizes peers against the state of {@code known} from now on. Until this method is called,
    * every valid manager certificate is accepted.
    */
-  public void judgeBy(Manager known) {
+  public void authorizeWith(Manager known) {
     manager = known;
   }
 
@@ -52,7 +52,7 @@ public final class RaftPeerAuthorizer implements Function<X509Certificate, Boole
     View view = present.store().view();
     Node node = view.node(guest);
     return (node != null && node.role() == NodeRole.MANAGER)
-        || (!present.isLeading() && issued.plus(SLACK).isAfter(newest(view)));
+        || (!present.isLeading() && issued.plus(CLOCK_SKEW).isAfter(newest(view)));
   }
 
   private static Instant newest(View view) {

@@ -37,7 +37,7 @@ public final class Renewal implements AutoCloseable {
   private static final Duration MAX_RETRY = Duration.ofHours(1);
 
   private final OwnCredentials own;
-  private final Function<RenewRequest, CompletionStage<Certified>> desk;
+  private final Function<RenewRequest, CompletionStage<Certified>> requestCertificate;
   private final Loop loop;
   private final Chance chance;
   private final BiConsumer<NodeCredentials, @Nullable Group> renewed;
@@ -49,18 +49,18 @@ public final class Renewal implements AutoCloseable {
   /**
    * Creates an object that renews the node certificate in {@code own}.
    *
-   * @param desk sends a certificate request to the leader
+   * @param requestCertificate sends a certificate request to the leader
    * @param renewed is called once the new credentials are in use. If the node is a manager, the
    *     second argument describes its Raft group
    */
   public Renewal(
       OwnCredentials own,
-      Function<RenewRequest, CompletionStage<Certified>> desk,
+      Function<RenewRequest, CompletionStage<Certified>> requestCertificate,
       Loop loop,
       Chance chance,
       BiConsumer<NodeCredentials, @Nullable Group> renewed) {
     this.own = own;
-    this.desk = desk;
+    this.requestCertificate = requestCertificate;
     this.loop = loop;
     this.chance = chance;
     this.renewed = renewed;
@@ -108,7 +108,8 @@ public final class Renewal implements AutoCloseable {
     underWay = true;
     KeyPair pair = CertificateAuthority.newKey();
     RenewRequest request = new RenewRequest(new Payload(CertificateAuthority.request(pair)));
-    desk.apply(request)
+    requestCertificate
+        .apply(request)
         .whenComplete(
             (certified, failure) ->
                 loop.execute(

@@ -68,7 +68,7 @@ public final class RootChange implements Reconciler {
    */
   static Authority begin(Authority authority, CertificateAuthority to, Time time) {
     Authority settled = authority.withRotation(null);
-    if (SwarmAuthority.signsElsewhere(settled)) {
+    if (SwarmAuthority.isExternal(settled)) {
       throw new ConflictException(
           "the root certificate cannot be rotated, because its key, which must sign the new root,"
               + " is kept by an external authority");

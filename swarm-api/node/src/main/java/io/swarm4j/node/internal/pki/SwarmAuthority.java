@@ -55,7 +55,7 @@ public final class SwarmAuthority implements CertificateIssuer {
       return CompletableFuture.failedFuture(
           new UnavailableException("this swarm has no certificate authority"));
     }
-    if (signsElsewhere(authority)) {
+    if (isExternal(authority)) {
       return external == null
           ? CompletableFuture.failedFuture(notGiven())
           : external.issue(request, identity, life);
@@ -109,7 +109,7 @@ public final class SwarmAuthority implements CertificateIssuer {
    * Returns whether the swarm's state lacks the signing key, so that an external authority must
    * issue certificates.
    */
-  public static boolean signsElsewhere(Authority authority) {
+  public static boolean isExternal(Authority authority) {
     Authority.Rotation rotation = authority.rotation();
     return (rotation == null ? authority.key() : rotation.key()).size() == 0;
   }

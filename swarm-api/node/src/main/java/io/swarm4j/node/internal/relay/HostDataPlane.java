@@ -73,7 +73,7 @@ public final class HostDataPlane implements AutoCloseable {
    * The number that is added to the node's listen port to get the port of its relay server. The
    * listen port itself serves the node API, and the next port serves Raft replication.
    */
-  private static final int PORTS_BEFORE = 2;
+  private static final int RELAY_PORT_OFFSET = 2;
 
   private final String name;
   private final String id;
@@ -176,7 +176,7 @@ public final class HostDataPlane implements AutoCloseable {
   private static List<Ip> outside(NodeSettings settings) {
     String advertised = Advertised.address(settings, 0).host();
     List<Ip> own = ownAddress(advertised);
-    String behind = own.isEmpty() ? Advertised.behind(advertised) : null;
+    String behind = own.isEmpty() ? Advertised.localAddressBehind(advertised) : null;
     return behind == null ? own : ownAddress(behind);
   }
 
@@ -206,7 +206,7 @@ public final class HostDataPlane implements AutoCloseable {
             && !settings.addresses().listensAnywhere()
             && !ownAddress(host).isEmpty();
     HostPort nodes = apart ? new HostPort(host, settings.listen().port()) : settings.listen();
-    int usual = nodes.port() == 0 ? 0 : nodes.port() + PORTS_BEFORE;
+    int usual = nodes.port() == 0 ? 0 : nodes.port() + RELAY_PORT_OFFSET;
     try {
       return new RelayServer(
           nodes.withPort(usual).resolve(), own, state::view, connections, settings.time());
@@ -308,7 +308,7 @@ public final class HostDataPlane implements AutoCloseable {
     if (view != seen || carries != carried) {
       seen = view;
       carried = carries;
-      client.listen(carries ? places(view) : Set.of());
+      client.listen(carries ? remotePorts(view) : Set.of());
     }
   }
 
@@ -345,7 +345,7 @@ public final class HostDataPlane implements AutoCloseable {
   }
 
   /** Returns the addresses and TCP ports of the running tasks on other machines. */
-  private Set<Place> places(View view) {
+  private Set<Place> remotePorts(View view) {
     Set<Place> places = new HashSet<>();
     for (Node node : view.nodes()) {
       Relay relay = node.description().relay();

@@ -59,7 +59,7 @@ final class RelayClient implements AutoCloseable {
   private final GrpcEventLoops connections;
   private final Loop loop;
   private final RelayPeers peers;
-  private final Map<Place, Mirror> mirrors = new HashMap<>();
+  private final Map<Place, LocalListener> mirrors = new HashMap<>();
 
   /** An address and port of a task on another machine, with the node that runs the task. */
   record Place(Peer peer, TaskId task, Ip address, int port) {
@@ -78,12 +78,12 @@ final class RelayClient implements AutoCloseable {
             connections,
             time,
             loop,
-            peer -> atAll(peer, Mirror::refused),
-            peer -> atAll(peer, Mirror::probe));
+            peer -> atAll(peer, LocalListener::refused),
+            peer -> atAll(peer, LocalListener::probe));
     peers.start();
   }
 
-  private void atAll(Peer peer, Consumer<Mirror> action) {
+  private void atAll(Peer peer, Consumer<LocalListener> action) {
     List.copyOf(mirrors.values()).stream()
         .filter(mirror -> mirror.place.peer().equals(peer))
         .forEach(action);
@@ -107,7 +107,7 @@ final class RelayClient implements AutoCloseable {
     peers.call(places.stream().map(Place::peer).collect(Collectors.toSet()));
     for (Place place : places) {
       if (!mirrors.containsKey(place)) {
-        Mirror mirror = new Mirror(place);
+        LocalListener mirror = new LocalListener(place);
         mirrors.put(place, mirror);
         mirror.probe();
       }
@@ -125,7 +125,7 @@ final class RelayClient implements AutoCloseable {
   /** Closes all listeners and connections. Call this method after the loop has been closed. */
   @Override
   public void close() {
-    mirrors.values().forEach(Mirror::end);
+    mirrors.values().forEach(LocalListener::end);
     peers.close();
   }
 
@@ -133,7 +133,7 @@ final class RelayClient implements AutoCloseable {
    * A listening socket on this machine that forwards connections to one port of a task on another
    * machine. The socket is open only while the task accepts connections.
    */
-  private final class Mirror {
+  private final class LocalListener {
     private final Place place;
     private @Nullable Channel listener;
     private Duration pause = FIRST_PAUSE;
@@ -141,7 +141,7 @@ final class RelayClient implements AutoCloseable {
     private boolean warned;
     private boolean ended;
 
-    Mirror(Place place) {
+    LocalListener(Place place) {
       this.place = place;
     }
 
@@ -157,7 +157,7 @@ final class RelayClient implements AutoCloseable {
     }
 
     private void ask() {
-      ManagedChannel channel = peers.to(place.peer());
+      ManagedChannel channel = peers.channelTo(place.peer());
       if (ended || channel == null) {
         return;
       }
@@ -183,7 +183,7 @@ final class RelayClient implements AutoCloseable {
       if (ended) {
         return;
       }
-      if (peers.to(place.peer()) != asked) {
+      if (peers.channelTo(place.peer()) != asked) {
         // Repeats the probe, because its result is for a channel that has since been replaced.
         ask();
       } else if (status.isOk()) {
@@ -281,7 +281,7 @@ final class RelayClient implements AutoCloseable {
     }
 
     private void carry(Channel socket) {
-      ManagedChannel channel = peers.to(place.peer());
+      ManagedChannel channel = peers.channelTo(place.peer());
       if (channel == null) {
         RelayedConnection.close(socket);
         return;
@@ -322,7 +322,7 @@ final class RelayClient implements AutoCloseable {
 
     @Override
     public void onMessage(byte[] message) {
-      socket.eventLoop().execute(() -> relayed.heard(message));
+      socket.eventLoop().execute(() -> relayed.onRemoteData(message));
     }
 
     @Override

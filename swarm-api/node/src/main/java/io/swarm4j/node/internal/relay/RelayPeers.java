@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * channels are replaced when this node's credentials are renewed, because new calls would be
  * rejected once the old certificate has expired.
  *
- * <p>Except for {@link #to} and {@link #close}, all methods must be called on the loop that is
- * passed to the constructor.
+ * <p>Except for {@link #channelTo} and {@link #close}, all methods must be called on the loop that
+ * is passed to the constructor.
  */
 final class RelayPeers implements AutoCloseable {
   private static final long KEEP_ALIVE_SECONDS = 10;
@@ -75,7 +75,7 @@ final class RelayPeers implements AutoCloseable {
 
   /** Starts the periodic check for renewed credentials and unreachable nodes. */
   void start() {
-    loop.schedule(PERIOD, this::care);
+    loop.schedule(PERIOD, this::maintainChannels);
   }
 
   /**
@@ -92,7 +92,7 @@ final class RelayPeers implements AutoCloseable {
   }
 
   /** Returns the channel to a node, or null if the node is not in the pool. */
-  @Nullable ManagedChannel to(Peer peer) {
+  @Nullable ManagedChannel channelTo(Peer peer) {
     return channels.get(peer);
   }
 
@@ -111,8 +111,8 @@ final class RelayPeers implements AutoCloseable {
     }
   }
 
-  private void care() {
-    loop.schedule(PERIOD, this::care);
+  private void maintainChannels() {
+    loop.schedule(PERIOD, this::maintainChannels);
     NodeCredentials present = own.credentials();
     if (present.equals(used)) {
       // Resets gRPC's reconnect backoff, which would otherwise grow to minutes.

@@ -255,7 +255,7 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
       onLoop(
           () -> {
             if (relayed != null) {
-              relayed.heard(message);
+              relayed.onRemoteData(message);
             }
           });
     }

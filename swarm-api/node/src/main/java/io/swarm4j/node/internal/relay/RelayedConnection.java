@@ -27,8 +27,8 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
   private final Channel socket;
   private final Call call;
   private boolean reading;
-  private boolean saidAll;
-  private boolean heardAll;
+  private boolean socketInputEnded;
+  private boolean remoteInputEnded;
   private int unwritten;
   private boolean over;
 
@@ -77,7 +77,7 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
   }
 
   private void read() {
-    if (!reading && !saidAll && !over && call.isReady()) {
+    if (!reading && !socketInputEnded && !over && call.isReady()) {
       reading = true;
       socket.read();
     }
@@ -102,23 +102,23 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof ChannelInputShutdownEvent && !saidAll && !over) {
-      saidAll = true;
+    if (event instanceof ChannelInputShutdownEvent && !socketInputEnded && !over) {
+      socketInputEnded = true;
       call.send(END);
-      if (heardAll) {
-        finishHearing();
+      if (remoteInputEnded) {
+        shutdownOutputIfFlushed();
       }
     }
   }
 
   /** Writes data from the other machine to the socket. An empty array marks the end of the data. */
-  void heard(byte[] data) {
+  void onRemoteData(byte[] data) {
     if (over) {
       return;
     }
     if (data.length == 0) {
-      heardAll = true;
-      finishHearing();
+      remoteInputEnded = true;
+      shutdownOutputIfFlushed();
       return;
     }
     unwritten++;
@@ -130,7 +130,7 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
                   unwritten--;
                   if (written.isSuccess() && !over) {
                     call.request();
-                    finishHearing();
+                    shutdownOutputIfFlushed();
                   }
                 });
   }
@@ -139,14 +139,14 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
    * Shuts down the socket's output once the other machine has finished sending and all its data has
    * been written.
    */
-  private void finishHearing() {
-    if (heardAll && unwritten == 0) {
+  private void shutdownOutputIfFlushed() {
+    if (remoteInputEnded && unwritten == 0) {
       var unused = ((DuplexChannel) socket).shutdownOutput().addListener(done -> endIfDone());
     }
   }
 
   private void endIfDone() {
-    if (saidAll && !over) {
+    if (socketInputEnded && !over) {
       over = true;
       call.end(false);
       close(socket);
@@ -159,7 +159,7 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
    * to the socket. Otherwise the socket is reset.
    */
   void ended(boolean inOrder) {
-    if (over || (inOrder && heardAll)) {
+    if (over || (inOrder && remoteInputEnded)) {
       // No reset is needed. After a normal end, the socket closes once its remaining data is
       // written.
       return;

@@ -72,7 +72,7 @@ public final class AuthInterceptor implements ServerInterceptor {
    * The long-lived calls that any member may make. Such a call is authorized again for each
    * message, and is closed when the caller is no longer a member.
    */
-  private static final Set<String> LASTING = Set.of(RelayProtocol.CONNECT.getFullMethodName());
+  private static final Set<String> LONG_LIVED = Set.of(RelayProtocol.CONNECT.getFullMethodName());
 
   private final NodeTls.Source own;
   private final Time time;
@@ -149,7 +149,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     boolean asManager = FOR_MANAGERS.contains(method);
     Status denied =
         method.equals(NodeProtocol.LOCATE.getFullMethodName())
-            ? judgeAsPeer(caller)
+            ? authorizePeer(caller)
             : membership.judge(caller, asManager);
     if (denied != null) {
       return refuse(call, denied);
@@ -159,7 +159,7 @@ public final class AuthInterceptor implements ServerInterceptor {
             .withValue(CALLER, caller)
             .withValue(INCARNATION, headers.get(NodeProtocol.INCARNATION))
             .withValue(VERSIONS, versions);
-    return asManager || LASTING.contains(method)
+    return asManager || LONG_LIVED.contains(method)
         ? new ReauthorizingCall<>(call, () -> membership.judge(caller, asManager))
             .begin(watched -> Contexts.interceptCall(context, watched, headers, next))
         : Contexts.interceptCall(context, call, headers, next);
@@ -170,7 +170,7 @@ public final class AuthInterceptor implements ServerInterceptor {
    * accepted even if this manager's state does not list it yet. Without a leader, this manager may
    * not have replayed enough of its log to know the other managers.
    */
-  private @Nullable Status judgeAsPeer(NodeIdentity caller) {
+  private @Nullable Status authorizePeer(NodeIdentity caller) {
     Status denied = membership.judge(caller, true);
     boolean unknownYet = denied != null && denied.getCode() == Status.Code.UNAVAILABLE;
     return unknownYet && caller.role() == NodeRole.MANAGER ? null : denied;
@@ -223,7 +223,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     MethodDescriptor<Q, A> method = call.getMethodDescriptor();
     // Logs a rejected call that relays a connection to a task only at debug level, because the
     // caller repeats it every second for each task.
-    boolean repeated = LASTING.contains(method.getFullMethodName());
+    boolean repeated = LONG_LIVED.contains(method.getFullMethodName());
     // Logs UNAVAILABLE only at debug level, because the caller retries until there is a leader.
     boolean retried = why.getCode() == Status.Code.UNAVAILABLE;
     LOG.atLevel(repeated || retried ? Level.DEBUG : Level.INFO)

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * order of the work.
  */
 final class BatchingExecutor implements Executor {
-  private static final Duration MOMENT = Duration.ofMillis(20);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
   private final Loop loop;
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
@@ -28,11 +28,11 @@ final class BatchingExecutor implements Executor {
   public void execute(Runnable work) {
     waiting.add(work);
     if (planned.compareAndSet(false, true)) {
-      loop.schedule(MOMENT, this::hand);
+      loop.schedule(BATCH_DELAY, this::submitBatch);
     }
   }
 
-  private void hand() {
+  private void submitBatch() {
     planned.set(false);
     for (Runnable work = waiting.poll(); work != null; work = waiting.poll()) {
       // Submit each item separately, so that an exception does not affect the following items.

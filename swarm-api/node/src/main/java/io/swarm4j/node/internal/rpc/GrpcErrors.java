@@ -96,7 +96,7 @@ public final class GrpcErrors {
    * Returns whether a connection failed because the peer's certificate is not trusted, or because
    * the peer does not speak TLS.
    */
-  static boolean isStranger(@Nullable Throwable cause) {
+  static boolean isUntrustedOrPlaintext(@Nullable Throwable cause) {
     for (Throwable each = cause; each != null; each = each.getCause()) {
       if (each instanceof CertificateException || isPlain(each)) {
         return true;
@@ -130,7 +130,7 @@ public final class GrpcErrors {
    * Returns trailers that redirect the caller to the leader's address. The trailers are empty if
    * {@code leader} is null.
    */
-  public static Metadata leadTo(@Nullable String leader) {
+  public static Metadata redirectTo(@Nullable String leader) {
     Metadata trailers = new Metadata();
     if (leader != null) {
       trailers.put(NodeProtocol.LEADER, leader);

@@ -101,7 +101,7 @@ public final class KnownManagers {
    * Records that the manager at {@code address} did not respond, so that another manager is tried
    * next.
    */
-  synchronized void isSilent(String address) {
+  synchronized void markUnresponsive(String address) {
     tried.add(address);
     if (address.equals(leader)) {
       leader = null;

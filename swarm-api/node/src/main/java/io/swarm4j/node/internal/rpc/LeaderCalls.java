@@ -154,7 +154,7 @@ public final class LeaderCalls implements AutoCloseable {
      * Whether a retry of the call may succeed. This is true if at least one manager has failed with
      * a possibly temporary error during the current pass over all managers.
      */
-    private boolean hope;
+    private boolean retryMayHelp;
 
     Attempt(MethodDescriptor<Q, A> method, Q request, MonotonicTime deadline) {
       this.method = method;
@@ -167,7 +167,7 @@ public final class LeaderCalls implements AutoCloseable {
       pausing.remove(this);
       next.clear();
       tried.clear();
-      hope = false;
+      retryMayHelp = false;
       next.addAll(managers.candidates());
       step();
     }
@@ -232,8 +232,8 @@ public final class LeaderCalls implements AutoCloseable {
       } else if (Waiting.cause(java.util.Objects.requireNonNull(failure))
           instanceof Refusal refusal) {
         last = refusal;
-        hope |= !refusal.isUseless();
-        if (!refusal.isPassing()) {
+        retryMayHelp |= !refusal.isRetryPointless();
+        if (!refusal.isTransient()) {
           answer.completeExceptionally(refusal.toException());
           return;
         }
@@ -248,7 +248,7 @@ public final class LeaderCalls implements AutoCloseable {
     }
 
     private void pauseOrGiveUp() {
-      boolean hopeless = last != null && !hope;
+      boolean hopeless = last != null && !retryMayHelp;
       if (hopeless || !MonotonicTime.now(loop).plus(pause).isBefore(deadline)) {
         answer.completeExceptionally(
             last == null ? new UnavailableException("no manager is known") : last.toException());

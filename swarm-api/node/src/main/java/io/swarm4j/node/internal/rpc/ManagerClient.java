@@ -46,7 +46,7 @@ public final class ManagerClient implements AutoCloseable {
   private final GrpcEventLoops loops;
   private final ClientInterceptor versions;
   private final Set<ManagedChannel> channels = new LinkedHashSet<>();
-  private final Map<HostPort, Kept> kept = new HashMap<>();
+  private final Map<HostPort, CachedChannel> kept = new HashMap<>();
   private boolean closed;
 
   /**
@@ -55,7 +55,7 @@ public final class ManagerClient implements AutoCloseable {
    * @param tls the context with which the connection was created; the connection is replaced when
    *     renewed credentials change the context
    */
-  private record Kept(ManagedChannel channel, SslContext tls) {}
+  private record CachedChannel(ManagedChannel channel, SslContext tls) {}
 
   /**
    * Creates a client that takes the TLS context for each new connection from {@code tls}.
@@ -96,7 +96,7 @@ public final class ManagerClient implements AutoCloseable {
 
   private synchronized ManagedChannel keep(HostPort address) {
     SslContext present = tls.get();
-    Kept known = kept.get(address);
+    CachedChannel known = kept.get(address);
     if (known != null && known.tls == present) {
       return known.channel;
     }
@@ -105,7 +105,7 @@ public final class ManagerClient implements AutoCloseable {
       known.channel.shutdown();
     }
     ManagedChannel channel = open(address, present);
-    kept.put(address, new Kept(channel, present));
+    kept.put(address, new CachedChannel(channel, present));
     return channel;
   }
 
@@ -114,7 +114,7 @@ public final class ManagerClient implements AutoCloseable {
    * with a growing backoff, and would take long to notice a peer that has silently disappeared.
    */
   private synchronized void drop(HostPort address, ManagedChannel channel) {
-    Kept known = kept.get(address);
+    CachedChannel known = kept.get(address);
     if (known != null && known.channel == channel) {
       kept.remove(address);
     }
@@ -258,7 +258,7 @@ public final class ManagerClient implements AutoCloseable {
      * Returns whether the failure is transient, so that the call may succeed on another manager or
      * at a later time.
      */
-    public boolean isPassing() {
+    public boolean isTransient() {
       return switch (status.getCode()) {
         case UNAVAILABLE, DEADLINE_EXCEEDED, ALREADY_EXISTS, RESOURCE_EXHAUSTED -> true;
         default -> false;
@@ -269,10 +269,10 @@ public final class ManagerClient implements AutoCloseable {
      * Returns whether retrying this peer is pointless, because it is not a manager of this swarm or
      * can no longer write its log.
      */
-    boolean isUseless() {
+    boolean isRetryPointless() {
       return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
           || (status.getCode() == Status.Code.UNAVAILABLE
-              && GrpcErrors.isStranger(status.getCause()));
+              && GrpcErrors.isUntrustedOrPlaintext(status.getCause()));
     }
 
     /** Converts this failure to the exception that is reported to the user. */

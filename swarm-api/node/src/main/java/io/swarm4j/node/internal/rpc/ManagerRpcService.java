@@ -117,14 +117,14 @@ public record ManagerRpcService(
               learned.accept(caller, request.raft());
               return group.add(caller);
             })
-        .thenCompose(added -> manager.control().submit(tx -> noteWhereabouts(tx, caller, request)))
-        .whenComplete((done, failure) -> takeOutAgain(caller, failure));
+        .thenCompose(added -> manager.control().submit(tx -> recordAddresses(tx, caller, request)))
+        .whenComplete((done, failure) -> removeIfDemoted(caller, failure));
   }
 
   @Override
   public CompletionStage<ManageRequest> locate(ManageRequest request) {
     NodeId caller = AuthInterceptor.CALLER.get().node();
-    return CompletableFuture.completedFuture(peers.called(caller, request));
+    return CompletableFuture.completedFuture(peers.handleLocate(caller, request));
   }
 
   /**
@@ -143,7 +143,7 @@ public record ManagerRpcService(
         || !manager.isLeading()
         || known.raft().isEmpty()
         || known.raft().equals(request.raft())
-        || !group.answering().contains(caller)
+        || !group.reachableManagers().contains(caller)
         || group.isAt(caller, request.raft())) {
       return CompletableFuture.completedFuture(null);
     }
@@ -181,7 +181,7 @@ public record ManagerRpcService(
    * after the manager has been added to the Raft group. If adding it fails, other nodes therefore
    * do not connect to it or count it as a manager.
    */
-  private Done noteWhereabouts(Transaction tx, NodeId caller, ManageRequest request) {
+  private Done recordAddresses(Transaction tx, NodeId caller, ManageRequest request) {
     Node node = requireManager(tx, caller);
     Node.ManagerStatus known = node.manager();
     boolean leads = known != null && known.leader();
@@ -198,7 +198,7 @@ public record ManagerRpcService(
    * Undoes the addition of a manager to the Raft group if {@code failure} shows that its node was
    * demoted or removed from the swarm in the meantime.
    */
-  private void takeOutAgain(NodeId caller, @Nullable Throwable failure) {
+  private void removeIfDemoted(NodeId caller, @Nullable Throwable failure) {
     if (failure != null && Waiting.cause(failure) instanceof PermissionDeniedException) {
       group.remove(caller);
     }
@@ -285,6 +285,6 @@ public record ManagerRpcService(
 
   @Override
   public Metadata trailers() {
-    return manager.isLeading() ? new Metadata() : GrpcErrors.leadTo(leader.get());
+    return manager.isLeading() ? new Metadata() : GrpcErrors.redirectTo(leader.get());
   }
 }

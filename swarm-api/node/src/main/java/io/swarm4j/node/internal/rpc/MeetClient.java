@@ -150,7 +150,7 @@ public final class MeetClient implements AutoCloseable {
     if (cause == null) {
       return Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
     }
-    if (GrpcErrors.isStranger(cause)) {
+    if (GrpcErrors.isUntrustedOrPlaintext(cause)) {
       return "it does not speak TLS; check the port";
     }
     while (cause.getCause() != null) {

@@ -115,7 +115,7 @@ public final class RemoteManagers implements Managers {
     private final ArrayDeque<ToManager> waiting = new ArrayDeque<>();
     private volatile Versions versions = Versions.FIRST;
     private volatile boolean unanswered;
-    private boolean spoken;
+    private boolean sentAnyMessage;
 
     Connection(
         HostPort address, ManagedChannel channel, Consumer<ToNode> receiver, Runnable closed) {
@@ -133,7 +133,7 @@ public final class RemoteManagers implements Managers {
 
     @Override
     public void send(ToManager message) {
-      ToManager understood = versions.understood(ToManager.class, message);
+      ToManager understood = versions.downgrade(ToManager.class, message);
       if (message instanceof ToManager.Heartbeat || message instanceof ToManager.Register) {
         unanswered = true;
       }
@@ -155,7 +155,7 @@ public final class RemoteManagers implements Managers {
     private void drain() {
       synchronized (waiting) {
         while (!waiting.isEmpty() && !ended.get() && call.isReady()) {
-          spoken = true;
+          sentAnyMessage = true;
           call.sendMessage(waiting.remove());
         }
       }
@@ -217,9 +217,9 @@ public final class RemoteManagers implements Managers {
     public void close() {
       if (ended.compareAndSet(false, true)) {
         if (unanswered) {
-          known.isSilent(address.toString());
+          known.markUnresponsive(address.toString());
         }
-        if (sayLastWords()) {
+        if (flushAndHalfClose()) {
           channel.shutdown();
         } else {
           // Aborts the connection, because nothing was sent on it. After a graceful shutdown, a
@@ -233,14 +233,14 @@ public final class RemoteManagers implements Managers {
      * Ends the sending side of this gRPC stream, after sending as many queued messages as flow
      * control allows. Returns whether any message was ever sent on the stream.
      */
-    private boolean sayLastWords() {
+    private boolean flushAndHalfClose() {
       synchronized (waiting) {
         while (!waiting.isEmpty() && call.isReady()) {
-          spoken = true;
+          sentAnyMessage = true;
           call.sendMessage(waiting.remove());
         }
         call.halfClose();
-        return spoken;
+        return sentAnyMessage;
       }
     }
   }

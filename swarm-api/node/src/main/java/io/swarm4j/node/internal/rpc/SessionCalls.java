@@ -113,15 +113,15 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
   }
 
   /** Sends a message to every node that has a session with this manager. */
-  public void tellAll(FromManager news) {
-    open.values().forEach(call -> call.say(news));
+  public void sendToAll(FromManager news) {
+    open.values().forEach(call -> call.send(news));
   }
 
   /** Sends a message to one node, if the node has a session with this manager. */
-  public void tell(NodeId node, FromManager news) {
+  public void sendTo(NodeId node, FromManager news) {
     Call call = open.get(node);
     if (call != null) {
-      call.say(news);
+      call.send(news);
     }
   }
 
@@ -144,7 +144,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     private final Versions versions;
     private final Managers.Link link;
     private final NetworkSubscription subscription;
-    private volatile MonotonicTime lastHeard;
+    private volatile MonotonicTime lastMessageAt;
 
     /**
      * Whether this call has started to send the swarm's network state to the node. The flag is also
@@ -163,13 +163,13 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       this.node = node;
       this.incarnation = incarnation;
       this.versions = AuthInterceptor.VERSIONS.get();
-      this.lastHeard = MonotonicTime.now(manager.loop());
+      this.lastMessageAt = MonotonicTime.now(manager.loop());
       this.subscription =
           new NetworkSubscription(
-              node.node(), versions.newest() >= Versions.OWN.newest(), known, this::say);
+              node.node(), versions.newest() >= Versions.OWN.newest(), known, this::send);
       this.link =
           new LocalManagers(manager.dispatcher())
-              .connect(this::say, () -> outbox.close(Status.UNAVAILABLE, new Metadata()));
+              .connect(this::send, () -> outbox.close(Status.UNAVAILABLE, new Metadata()));
     }
 
     /** Returns the identity of the node that opened this session. */
@@ -177,8 +177,8 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       return node;
     }
 
-    private void say(ToNode message) {
-      say(new FromManager.Says(message));
+    private void send(ToNode message) {
+      send(new FromManager.Says(message));
       if (message instanceof ToNode.Registered) {
         // Starts sending the swarm's state only after the confirmation of the node's registration.
         // If the confirmation were queued behind a large state, the node would time out while
@@ -187,8 +187,8 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       }
     }
 
-    public void say(FromManager message) {
-      FromManager understood = versions.understood(FromManager.class, message);
+    public void send(FromManager message) {
+      FromManager understood = versions.downgrade(FromManager.class, message);
       if (understood != null) {
         outbox.send(understood);
       }
@@ -229,12 +229,12 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       Duration beat = manager.store().view().cluster().spec().heartbeatPeriod();
       Duration quiet = Duration.ofMillis((long) (beat.toMillis() * QUIET_BEATS));
       return !incarnation.equals(newcomer)
-          && lastHeard.plus(quiet).isAfter(MonotonicTime.now(manager.loop()));
+          && lastMessageAt.plus(quiet).isAfter(MonotonicTime.now(manager.loop()));
     }
 
     @Override
     public void onMessage(ToManager message) {
-      lastHeard = MonotonicTime.now(manager.loop());
+      lastMessageAt = MonotonicTime.now(manager.loop());
       NodeId speaker = speaker(message);
       if (speaker != null && !speaker.equals(node.node())) {
         outbox.close(
@@ -247,9 +247,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
         manager.loop().execute(this::subscribeWithoutSession);
       }
       if (message instanceof ToManager.Heartbeat) {
-        heartbeats.execute(() -> deal(message));
+        heartbeats.execute(() -> dispatch(message));
       } else {
-        deal(message);
+        dispatch(message);
       }
     }
 
@@ -260,7 +260,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       return message instanceof ToManager.Unfit unfit ? unfit.node() : null;
     }
 
-    private void deal(ToManager message) {
+    private void dispatch(ToManager message) {
       link.send(message);
       manager.loop().execute(() -> call.request(1));
     }

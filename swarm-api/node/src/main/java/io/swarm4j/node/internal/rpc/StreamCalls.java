@@ -71,7 +71,7 @@ final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
     private void open(long id, ToStream message, ToTask.Open open) {
       if (!manager.isLeading()) {
         String why = "the manager that received the request is no longer the leader; try again";
-        say(id, new FromTask.End(new Outcome.Failed(Cause.NODE_UNREACHABLE, why)));
+        sendPart(id, new FromTask.End(new Outcome.Failed(Cause.NODE_UNREACHABLE, why)));
         return;
       }
       streams.put(id, OPENING);
@@ -79,13 +79,13 @@ final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
           manager
               .dispatcher()
               .streams()
-              .open(message.node(), open.request(), open.credit(), part -> say(id, part));
+              .open(message.node(), open.request(), open.credit(), part -> sendPart(id, part));
       // Uses replace instead of put, so that a stream that has already ended and removed its entry
       // is not added again.
       streams.replace(id, OPENING, stream);
     }
 
-    private void say(long id, FromTask part) {
+    private void sendPart(long id, FromTask part) {
       if (part instanceof FromTask.End) {
         streams.remove(id);
       }

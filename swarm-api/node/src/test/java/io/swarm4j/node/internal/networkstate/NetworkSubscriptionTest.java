@@ -146,7 +146,7 @@ class NetworkSubscriptionTest extends PublishedStore {
     Task first = task(service("shop", back, 8080), nodes.get(1), back);
     write(
         tx -> {
-          for (int i = 0; i < 2 * NetworkMessages.PART; i++) {
+          for (int i = 0; i < 2 * NetworkMessages.OBJECTS_PER_MESSAGE; i++) {
             tx.put(first.with().id(ids.task()).slot(new SlotKey.Numbered(i + 2)).build());
           }
         });
@@ -215,7 +215,7 @@ class NetworkSubscriptionTest extends PublishedStore {
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
   void aStateThatHasArrivedInPartIsNotUsedAndIsCompletedByTheNextLeader(
       boolean first, boolean next) {
-    List<Node> nodes = nodes(2 * NetworkMessages.PART);
+    List<Node> nodes = nodes(2 * NetworkMessages.OBJECTS_PER_MESSAGE);
     Worker worker = new Worker(nodes.get(0));
     worker.resumable = first;
     worker.arriving = 1;
@@ -234,7 +234,7 @@ class NetworkSubscriptionTest extends PublishedStore {
   @ParameterizedTest
   @CsvSource({"stop, 1", "address, 1", "states, 10"})
   void changesForManyWorkersAreGatheredLongerUnlessTrafficDependsOnThem(String change, int pauses) {
-    List<Node> nodes = nodes(2 * NetworkStatePublisher.FEW);
+    List<Node> nodes = nodes(2 * NetworkStatePublisher.MAX_WORKERS_WITHOUT_PAUSE);
     Task task = task(service("shop", back, 8080), nodes.get(0), back);
     List<Worker> workers = connect(nodes);
 

@@ -241,7 +241,7 @@ class RelayTest {
     RelayPeers peers = own(new RelayPeers(here, connections, time, null, lost -> {}, now -> {}));
     peers.call(Set.of(place.peer()));
     ClientCall<byte[], byte[]> call =
-        peers.to(place.peer()).newCall(RelayProtocol.CONNECT, CallOptions.DEFAULT);
+        peers.channelTo(place.peer()).newCall(RelayProtocol.CONNECT, CallOptions.DEFAULT);
     Metadata headers =
         RelayClient.headers(new Place(place.peer(), place.task(), place.address(), port));
     headers.put(RelayProtocol.PROBE, "true");

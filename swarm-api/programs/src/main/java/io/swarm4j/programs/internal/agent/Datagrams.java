@@ -37,7 +37,8 @@ public final class Datagrams {
    * map is the address to which the datagrams were actually sent. The value is the destination that
    * the program asked for.
    */
-  private static final Map<Object, Map<InetSocketAddress, Destination>> MEANT = new WeakHashMap<>();
+  private static final Map<Object, Map<InetSocketAddress, Destination>> DESTINATIONS_BY_SOCKET =
+      new WeakHashMap<>();
 
   private record Answer(String text, long at) {}
 
@@ -119,11 +120,11 @@ public final class Datagrams {
   }
 
   private static Map<InetSocketAddress, Destination> meant(Object fd) {
-    synchronized (MEANT) {
-      Map<InetSocketAddress, Destination> known = MEANT.get(fd);
+    synchronized (DESTINATIONS_BY_SOCKET) {
+      Map<InetSocketAddress, Destination> known = DESTINATIONS_BY_SOCKET.get(fd);
       if (known == null) {
         known = new ConcurrentHashMap<>();
-        MEANT.put(fd, known);
+        DESTINATIONS_BY_SOCKET.put(fd, known);
       }
       return known;
     }

@@ -1,0 +1,56 @@
+package io.swarm4j.raft;
+
+import io.swarm4j.store.CorruptDataException;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.apache.ratis.io.CorruptedFileException;
+import org.apache.ratis.protocol.exceptions.ChecksumException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the exceptions for damaged, missing or unknown files of a Raft log, with messages that
+ * say what to do.
+ */
+final class DamageErrors {
+
+  private DamageErrors() {}
+
+  static CorruptDataException of(Path file, Throwable found) {
+    return new CorruptDataException(
+        String.format(
+            Locale.ROOT,
+            "%s is damaged: %s. Move the manager's data directory aside and let it join again, or"
+                + " restore a backup",
+            file,
+            found.getMessage()),
+        found);
+  }
+
+  static CorruptDataException missing(String part) {
+    return new CorruptDataException(
+        part
+            + " is missing. Put it back, or move the manager's data directory aside and let it"
+            + " join again, or restore a backup");
+  }
+
+  static CorruptDataException unknown(Path file) {
+    return new CorruptDataException(
+        file
+            + " is not a file that this version expects in a manager's log. Restore its original"
+            + " name if it was renamed, start the version that wrote it, or move it out of the"
+            + " directory");
+  }
+
+  /**
+   * Returns an exception for a damaged log if Ratis reported a checksum error or a corrupted file
+   * in {@code failed} or its causes. Otherwise returns null.
+   */
+  static @Nullable CorruptDataException in(Path directory, Throwable failed) {
+    for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
+      if (cause instanceof ChecksumException || cause instanceof CorruptedFileException) {
+        return of(directory, cause);
+      }
+    }
+    return null;
+  }
+}
