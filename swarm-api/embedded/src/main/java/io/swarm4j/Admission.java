@@ -27,6 +27,8 @@ import java.util.function.UnaryOperator;
  * change to a spec that it has already changed.
  *
  * <p>See {@code docs/admission.md} in the manual.
+ *
+ * @since 0.3.0
  */
 @FunctionalInterface
 public interface Admission {

@@ -21,6 +21,8 @@ import java.time.Duration;
  *
  * <p>The autoscaler is an ordinary {@link Controller} that uses only the public API. See {@code
  * docs/usage.md} in the manual.
+ *
+ * @since 0.3.0
  */
 public final class Autoscaler {
   private static final Records.Codec<Policy> CODEC =

@@ -14,6 +14,8 @@ import java.util.Optional;
  * <p>The run counts as done if the code returns normally, with two exceptions. The run is repeated
  * on another member of the cluster if the code was interrupted. It is also repeated if {@link
  * #isHeld} or {@link #awaitEnd} has told the code that the lease has ended.
+ *
+ * @since 0.3.0
  */
 public interface Call extends Lease {
 

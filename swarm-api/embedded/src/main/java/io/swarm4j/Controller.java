@@ -19,6 +19,8 @@ import java.util.SortedMap;
  * description of what has changed, and several changes may result in a single call.
  *
  * <p>See {@code docs/records.md} in the manual.
+ *
+ * @since 0.3.0
  */
 @FunctionalInterface
 public interface Controller {

@@ -37,6 +37,7 @@ public sealed interface Convergence {
    * or {@link Services#abort}. If the result is true, this object is an instance of {@link Paused}.
    *
    * @return true if an update is waiting to be promoted or aborted
+   * @since 0.3.0
    */
   default boolean isHeld() {
     return this instanceof Paused paused

@@ -13,6 +13,7 @@ import io.swarm4j.store.StoreCounts;
  *     process or the kernel carries the traffic
  * @param diskBytes the size of the data directory in bytes, without the files of tasks, or 0 if
  *     there is no data directory
+ * @since 0.2.0
  */
 @Experimental
 public record Counts(boolean leading, StoreCounts store, TrafficCounts traffic, long diskBytes) {}

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param until the deadline at which the tasks that remain on the node are stopped
  * @param tasks the number of tasks that the node had when the drain began
  * @param remaining the tasks that are still on the node
+ * @since 0.2.0
  */
 public record DrainProgress(
     String node, Instant since, Instant until, int tasks, List<LeavingTask> remaining) {

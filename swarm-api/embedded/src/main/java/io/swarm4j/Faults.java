@@ -36,6 +36,8 @@ import java.util.List;
  * changes nothing.
  *
  * <p>Implementations are thread-safe. See {@code docs/testing.md} in the manual.
+ *
+ * @since 0.3.0
  */
 public interface Faults {
   /**

@@ -18,6 +18,8 @@ import java.util.List;
  * values of environment variables and registry logins only if the service still has those values.
  *
  * <p>Implementations are thread-safe. See {@code docs/observing.md} in the manual.
+ *
+ * @since 0.2.0
  */
 public interface History {
 

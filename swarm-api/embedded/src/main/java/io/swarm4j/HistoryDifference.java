@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
  * @param name the name of the object, such as {@code web.2} for a task
  * @param kind whether the object was created, changed or removed
  * @param changes the fields that differ, or an empty list if the object was created or removed
+ * @since 0.2.0
  */
 public record HistoryDifference(
     Subject subject, String name, HistoryEntry.Kind kind, List<FieldChange> changes) {

@@ -19,6 +19,7 @@ import java.util.List;
  * @param cause the reason for the event, or an empty string if none is recorded
  * @param actor the user, node or component of the swarm (such as {@code scheduler}) that caused the
  *     event, or an empty string if none is recorded
+ * @since 0.2.0
  */
 public record HistoryEntry(
     long revision,

@@ -63,17 +63,15 @@ public interface Jobs {
    * Runs a job once, waits for the run to end, and returns its {@linkplain #result result}. You can
    * call this method on any manager.
    *
-   * <p>If the job has reached its limit of concurrent runs, the call waits in a queue. Queued calls
-   * start in the order in which they reached the leader, and an interrupted or cancelled call
-   * leaves the queue.
-   *
-   * <p>The call starts only one run, even if the leader changes or the leader's response is lost.
-   * If the node of the run's task is lost, the task is repeated on another node.
+   * <p>If the job has reached its limit of concurrent runs, the call waits for its turn, in the
+   * order of arrival at the leader. An interrupted or cancelled call leaves that queue. The call
+   * starts only one run, even if the leader changes or its answer is lost. If the node of the run's
+   * task is lost, the task is repeated on another node.
    *
    * @param job the id, name or unique id prefix of the job
    * @param parameters the parameters of the run, by name; the values may total 4 KiB and are not
    *     expanded as templates
-   * @param timeout how long to wait for the result, including the time in the queue
+   * @param timeout how long to wait for the result, including the wait for a turn
    * @return the result of the run, or an empty string if the job has not set a result
    * @throws io.swarm4j.model.InvalidSpecException if the service is not a job, or if the parameters
    *     are unknown, missing or too large
@@ -81,8 +79,9 @@ public interface Jobs {
    *     its deadline; the message contains the error of the run's task
    * @throws io.swarm4j.model.UnavailableException if the timeout expires; the run is then cancelled
    *     if a leader is reachable, but it may already have done its work
-   * @throws io.swarm4j.model.OutcomeUnknownException if this manager was disconnected from the
-   *     leader while the job may have run, and the job's history no longer contains that run
+   * @throws io.swarm4j.model.OutcomeUnknownException if this manager was cut off while the call may
+   *     have run, and the job no longer keeps that run
+   * @since 0.3.0
    */
   default String call(String job, Map<String, String> parameters, Duration timeout) {
     throw new UnsupportedOperationException("call");
@@ -99,6 +98,7 @@ public interface Jobs {
    *     behind other runs
    * @return a stage that completes with the result of the run, or an empty string if the job has
    *     not set a result
+   * @since 0.3.0
    */
   default CompletionStage<String> callAsync(
       String job, Map<String, String> parameters, Duration timeout) {
@@ -114,6 +114,7 @@ public interface Jobs {
    * @return the result, or empty if no task of the run has completed with a result
    * @throws io.swarm4j.model.NotFoundException if the run does not exist or the swarm no longer
    *     keeps it
+   * @since 0.3.0
    */
   default Optional<String> result(String job, int iteration) {
     throw new UnsupportedOperationException("result");

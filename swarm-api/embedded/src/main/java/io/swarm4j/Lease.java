@@ -10,6 +10,8 @@ import io.swarm4j.agent.jvm.JvmTask;
  * <p>The lease ends when the cluster member that runs the task is closed or loses contact with the
  * majority of the members, or when the work moves to another member. Implementations are
  * thread-safe. See {@code docs/workers.md} in the manual.
+ *
+ * @since 0.3.0
  */
 public interface Lease {
 

@@ -13,6 +13,7 @@ import io.swarm4j.model.TaskId;
  *     has been chosen
  * @param text the progress of the replacement task or, if the task is waiting, the reason and a
  *     possible remedy
+ * @since 0.2.0
  */
 public record LeavingTask(TaskId task, String name, Stage stage, String to, String text) {
 

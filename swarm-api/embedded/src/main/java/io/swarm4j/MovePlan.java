@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param waiting the tasks that could not leave in time, each with the reason and a possible remedy
  * @param remark a description of the outcome if it is not the intended one, and otherwise an empty
  *     string
+ * @since 0.2.0
  */
 public record MovePlan(
     @Nullable NodeId node,

@@ -21,6 +21,7 @@ import java.util.List;
  * @param since the time since which the node has been in this condition
  * @param problems the reasons why the node does not match its spec, and any other problems of the
  *     node
+ * @since 0.2.0
  */
 public record NodeAccount(
     Node node,

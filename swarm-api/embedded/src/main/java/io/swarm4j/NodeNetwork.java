@@ -38,6 +38,7 @@ public interface NodeNetwork {
    * @param address the IP address that the other nodes use
    * @throws ConflictException if the data plane cannot use the address; the default implementation
    *     accepts only the result of {@link #address()}
+   * @since 0.3.0
    */
   default void useDataPath(String address) {
     if (!address.equals(address())) {

@@ -135,6 +135,7 @@ public interface Nodes {
    * @throws io.swarm4j.model.NotFoundException if there is no such node
    * @throws io.swarm4j.model.InvalidSpecException if the time is negative or longer than 10,000
    *     days
+   * @since 0.2.0
    */
   default Node drain(String node, Duration within) {
     return update(node, drained(within));
@@ -149,6 +150,7 @@ public interface Nodes {
    *     replacement; zero stops all tasks immediately. The value is stored in the node's label
    *     {@code swarm4j.drain.timeout}.
    * @return a stage that completes with the updated node
+   * @since 0.2.0
    */
   default CompletionStage<Node> drainAsync(String node, Duration within) {
     return updateAsync(node, drained(within));
@@ -165,6 +167,7 @@ public interface Nodes {
    * @param node the id, host name or unique id prefix of the node
    * @return the progress, or empty if the node is not drained
    * @throws io.swarm4j.model.NotFoundException if there is no such node
+   * @since 0.2.0
    */
   default Optional<DrainProgress> drainProgress(String node) {
     throw new UnsupportedOperationException("drainProgress");
@@ -178,6 +181,7 @@ public interface Nodes {
    * @return true if all tasks have left, or false if the timeout has expired, the drain was
    *     cancelled, or the node was never drained
    * @throws io.swarm4j.model.NotFoundException if there is no such node
+   * @since 0.2.0
    */
   @CheckReturnValue
   default boolean awaitDrained(String node, Duration timeout) {
@@ -192,6 +196,7 @@ public interface Nodes {
    * @param timeout how long to wait
    * @return a stage that completes with true if all tasks have left, or false if the timeout has
    *     expired, the drain was cancelled, or the node was never drained
+   * @since 0.2.0
    */
   @CheckReturnValue
   default CompletionStage<Boolean> awaitDrainedAsync(String node, Duration timeout) {
@@ -207,6 +212,7 @@ public interface Nodes {
    * @return the plan, which you can pass to {@link #apply}
    * @throws io.swarm4j.model.NotFoundException if there is no such node
    * @throws io.swarm4j.model.InvalidSpecException if the swarm would reject the changed spec
+   * @since 0.2.0
    */
   default MovePlan plan(String node, UnaryOperator<NodeSpec> change) {
     throw new UnsupportedOperationException("plan");
@@ -219,6 +225,7 @@ public interface Nodes {
    * @param within the time after which the remaining tasks would be stopped
    * @return the plan, which you can pass to {@link #apply}
    * @throws io.swarm4j.model.NotFoundException if there is no such node
+   * @since 0.2.0
    */
   default MovePlan planDrain(String node, Duration within) {
     return plan(node, drained(within));
@@ -233,6 +240,7 @@ public interface Nodes {
    * @throws io.swarm4j.model.ConflictException if the node has changed since the plan was created
    * @throws IllegalArgumentException if the plan is that of a rebalancing, which {@link
    *     Rebalance#apply} applies
+   * @since 0.2.0
    */
   default Node apply(MovePlan plan) {
     return update(plan.requireNode().toString(), plan.version(), plan.requireSpec());
@@ -244,6 +252,7 @@ public interface Nodes {
    *
    * @param plan a plan from {@link #plan} or {@link #planDrain}
    * @return a stage that completes with the updated node
+   * @since 0.2.0
    */
   default CompletionStage<Node> applyAsync(MovePlan plan) {
     return updateAsync(plan.requireNode().toString(), plan.version(), plan.requireSpec());
@@ -290,6 +299,7 @@ public interface Nodes {
    * @return the volumes of the node
    * @throws io.swarm4j.model.NotFoundException if there is no such node
    * @throws io.swarm4j.model.UnavailableException if the node runs in another process
+   * @since 0.2.0
    */
   default Volumes volumes(String node) {
     throw new UnsupportedOperationException("volumes");
@@ -302,6 +312,7 @@ public interface Nodes {
    * @param node the id, host name or unique id prefix of the node
    * @return the status report
    * @throws io.swarm4j.model.NotFoundException if there is no such node
+   * @since 0.2.0
    */
   default NodeAccount explain(String node) {
     throw new UnsupportedOperationException("explain");
@@ -314,6 +325,7 @@ public interface Nodes {
    * @param node the node
    * @param state a snapshot of the swarm's state, such as {@link Swarm#knownView()}
    * @return the status report
+   * @since 0.2.0
    */
   default NodeAccount explain(Node node, View state) {
     return explain(node.id().toString());

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * are stopped when this JVM exits.
  *
  * <p>Instances are immutable. See {@code docs/programs.md} in the manual.
+ *
+ * @since 0.3.0
  */
 public final class Program {
   private static final int HIGHEST_PORT = 65_535;
@@ -197,6 +199,7 @@ public final class Program {
    * @return the modified copy
    * @throws io.swarm4j.model.InvalidSpecException if the name is malformed, or if {@code command}
    *     has additional commands itself
+   * @since 0.4.0
    */
   public Program withCommand(String name, Program command) {
     Check.of("Program")
@@ -293,12 +296,10 @@ public final class Program {
   }
 
   /**
-   * Returns a copy of this program with a different stop signal, which applies to services that
-   * specify none. The default is {@code SIGTERM}.
+   * Returns a copy of this program with the signal that asks it to stop. The signal is used for
+   * services that do not specify their own. The default is SIGTERM.
    *
-   * @param signal the name of the signal that asks the program to exit, such as {@code SIGINT}
-   * @return the modified copy
-   * @throws io.swarm4j.model.InvalidSpecException if the signal is invalid
+   * @since 0.4.0
    */
   public Program withStopSignal(String signal) {
     ContainerSpec.of("program").withStopSignal(signal); // This call only validates the signal.

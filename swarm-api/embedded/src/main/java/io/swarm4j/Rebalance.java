@@ -20,6 +20,8 @@ import java.util.concurrent.CompletionStage;
  * io.swarm4j.model.ClusterSpec#rebalance}.
  *
  * <p>Implementations are thread-safe. See {@code docs/updates.md} in the manual.
+ *
+ * @since 0.2.0
  */
 public interface Rebalance {
 
@@ -62,6 +64,7 @@ public interface Rebalance {
    *
    * @param plan a plan from {@link #plan}
    * @return a stage that completes with the rebalancing that was started or was already in progress
+   * @since 0.3.0
    */
   default CompletionStage<Rebalancing> applyAsync(RebalancePlan plan) {
     throw new UnsupportedOperationException("applyAsync");
@@ -106,6 +109,7 @@ public interface Rebalance {
    * @param timeout how long to wait
    * @return a stage that completes with true if no rebalancing is in progress, or false if the
    *     timeout has expired
+   * @since 0.3.0
    */
   @CheckReturnValue
   default CompletionStage<Boolean> awaitAsync(Duration timeout) {

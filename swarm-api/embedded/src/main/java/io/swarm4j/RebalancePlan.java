@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  * @param moves the tasks that would move, grouped by service; the times of the moves are not
  *     predicted
  * @param nodes the nodes whose number of tasks would change, sorted by name
+ * @since 0.2.0
  */
 public record RebalancePlan(long revision, MovePlan moves, List<NodeTasks> nodes) {
 

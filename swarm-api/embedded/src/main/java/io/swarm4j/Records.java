@@ -30,6 +30,7 @@ import java.util.function.Function;
  * <p>Implementations are thread-safe. See {@code docs/records.md} in the manual.
  *
  * @param <T> the type of the values
+ * @since 0.3.0
  */
 public interface Records<T> {
 

@@ -22,6 +22,8 @@ import java.util.concurrent.CompletionStage;
  * io.swarm4j.model.NotFoundException}, even if a new scope has the same name.
  *
  * <p>Implementations are thread-safe. See {@code docs/scopes.md} in the manual.
+ *
+ * @since 0.3.0
  */
 public interface Scopes {
 
@@ -131,6 +133,7 @@ public interface Scopes {
    *
    * @param name the name of the scope
    * @throws io.swarm4j.model.NotFoundException if there is no such scope
+   * @since 0.4.0
    */
   default void removeWithData(String name) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());
@@ -145,6 +148,7 @@ public interface Scopes {
    * @param policy the new policy
    * @return the updated scope
    * @throws io.swarm4j.model.NotFoundException if there is no such scope, or if it is being removed
+   * @since 0.4.0
    */
   default Scope setPolicy(String name, ScopePolicy policy) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());

@@ -22,6 +22,7 @@ import java.util.List;
  * @param since the time since which the service has been in this condition
  * @param problems the reasons why individual tasks, or the service as a whole, do not match the
  *     spec
+ * @since 0.2.0
  */
 public record ServiceAccount(
     Service service,

@@ -39,6 +39,7 @@ public record ServiceHealth(
    * @param ports the published ports, and the ports of the service's virtual addresses, that are
    *     not open
    * @param outdated the number of ready tasks that run an earlier spec
+   * @since 0.3.0
    */
   public ServiceHealth {
     ports = List.copyOf(ports);

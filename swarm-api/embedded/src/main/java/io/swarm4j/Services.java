@@ -82,6 +82,7 @@ public interface Services {
    * @return the stored service, whose tasks may not match the spec yet
    * @throws io.swarm4j.model.InvalidSpecException if the spec is invalid, for example because it
    *     refers to a network or secret that does not exist
+   * @since 0.3.0
    */
   default Service apply(ServiceSpec spec) {
     throw new UnsupportedOperationException("apply");
@@ -93,6 +94,7 @@ public interface Services {
    *
    * @param spec the desired description of the service
    * @return a stage that completes with the stored service, whose tasks may not match the spec yet
+   * @since 0.3.0
    */
   default CompletionStage<Service> applyAsync(ServiceSpec spec) {
     throw new UnsupportedOperationException("applyAsync");
@@ -293,6 +295,7 @@ public interface Services {
    * @throws io.swarm4j.model.NotFoundException if there is no such service
    * @throws ConflictException if the service has no held release, or if the release has failed
    * @see io.swarm4j.model.Hold
+   * @since 0.3.0
    */
   default Service promote(String service) {
     throw new UnsupportedOperationException("promote");
@@ -304,6 +307,7 @@ public interface Services {
    *
    * @param service the id, name or unique id prefix of the service
    * @return a stage that completes with the updated service
+   * @since 0.3.0
    */
   default CompletionStage<Service> promoteAsync(String service) {
     throw new UnsupportedOperationException("promoteAsync");
@@ -320,6 +324,7 @@ public interface Services {
    * @throws io.swarm4j.model.NotFoundException if there is no such service
    * @throws ConflictException if no update of the service is on hold, or if the service's first
    *     spec is on hold
+   * @since 0.3.0
    */
   default Service abort(String service) {
     throw new UnsupportedOperationException("abort");
@@ -331,6 +336,7 @@ public interface Services {
    *
    * @param service the id, name or unique id prefix of the service
    * @return a stage that completes with the updated service
+   * @since 0.3.0
    */
   default CompletionStage<Service> abortAsync(String service) {
     throw new UnsupportedOperationException("abortAsync");
@@ -417,6 +423,7 @@ public interface Services {
    * @throws io.swarm4j.model.NotFoundException if there is no such service, or if the service does
    *     not publish the port
    * @throws io.swarm4j.model.UnavailableException if the port is not open on any node yet
+   * @since 0.3.0
    */
   default URI uri(String service, int port) {
     throw new UnsupportedOperationException("uri");
@@ -439,6 +446,7 @@ public interface Services {
    * @param service the id, name or unique id prefix of the service
    * @return the status report, whose {@code toString()} is a sentence for users
    * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @since 0.2.0
    */
   default ServiceAccount explain(String service) {
     throw new UnsupportedOperationException("explain");
@@ -451,6 +459,7 @@ public interface Services {
    * @param service the service
    * @param state a snapshot of the swarm's state, such as {@link Swarm#knownView()}
    * @return the status report
+   * @since 0.2.0
    */
   default ServiceAccount explain(Service service, View state) {
     return explain(service.id().toString());
@@ -497,6 +506,7 @@ public interface Services {
    * @return the outcome of the wait
    * @throws io.swarm4j.model.NotFoundException if there is no such service
    * @throws io.swarm4j.model.UnavailableException if the swarm is closed before or during the wait
+   * @since 0.2.0
    */
   @CheckReturnValue
   default Convergence await(String service, Duration timeout, Duration steady) {
@@ -513,6 +523,7 @@ public interface Services {
    * @param steady how long all tasks must have been running; with zero, the wait ends as soon as
    *     they are ready
    * @return a stage that completes with the outcome of the wait
+   * @since 0.2.0
    */
   @CheckReturnValue
   default CompletionStage<Convergence> awaitAsync(
@@ -531,6 +542,7 @@ public interface Services {
    * @throws ConflictException if the service has not converged, for example because the timeout has
    *     expired; the message explains why
    * @throws io.swarm4j.model.UnavailableException if the swarm is closed before or during the wait
+   * @since 0.3.0
    */
   default Convergence.Converged awaitConverged(String service, Duration timeout) {
     return converged(service, await(service, timeout));
@@ -543,6 +555,7 @@ public interface Services {
    * @param service the id, name or unique id prefix of the service
    * @param timeout how long to wait
    * @return a stage that completes with the successful outcome
+   * @since 0.3.0
    */
   default CompletionStage<Convergence.Converged> awaitConvergedAsync(
       String service, Duration timeout) {
@@ -593,6 +606,7 @@ public interface Services {
    * @return the usage report
    * @throws io.swarm4j.model.NotFoundException if there is no such service
    * @throws io.swarm4j.model.UnavailableException if the swarm has no leader
+   * @since 0.3.0
    */
   default UsageReport usage(String service) {
     throw new UnsupportedOperationException("usage");
@@ -604,6 +618,7 @@ public interface Services {
    *
    * @param service the id, name or unique id prefix of the service
    * @return a stage that completes with the usage report
+   * @since 0.3.0
    */
   default CompletionStage<UsageReport> usageAsync(String service) {
     throw new UnsupportedOperationException("usageAsync");
@@ -626,6 +641,7 @@ public interface Services {
    * @throws java.net.ConnectException if no task is ready or no task accepts the connection; the
    *     message lists the reasons
    * @throws IOException if another I/O error occurs
+   * @since 0.3.0
    */
   default Socket connect(String service, int port) throws IOException {
     throw new UnsupportedOperationException("connect");

@@ -1,9 +1,11 @@
 package io.swarm4j;
 
 /**
- * The lease on one shard of a sharded worker. Such a worker divides its work into a fixed number of
- * parts, called shards, and is declared with {@link Workers.Builder#sharded}. Each shard has its
- * own increasing sequence of fencing tokens.
+ * The lease on one shard of {@linkplain Workers.Builder#sharded sharded work}, which is application
+ * code whose work is divided into a fixed number of parts. The fencing tokens increase separately
+ * for each shard.
+ *
+ * @since 0.3.0
  */
 public interface Shard extends Lease {
 

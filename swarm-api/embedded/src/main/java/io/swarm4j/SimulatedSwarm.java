@@ -257,6 +257,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      *
      * @param link the hook, which runs after the hooks that were added before
      * @return this builder
+     * @since 0.3.0
      */
     public Builder admission(Admission link) {
       admission.add(Objects.requireNonNull(link, "link"));

@@ -67,6 +67,7 @@ public interface Stacks {
    * @return a summary of what was created and updated
    * @throws io.swarm4j.model.InvalidSpecException if the text has errors; the message gives the
    *     line, column and remedy for each error
+   * @since 0.3.0
    */
   default Deployment deployText(String text, ComposeOptions options) {
     ComposeOptions confined = options.toBuilder().selfContained(true).build();
@@ -141,6 +142,7 @@ public interface Stacks {
    * may hold a password gives only the key's location.
    *
    * @return the warnings by stack name, without the stacks that have no warnings
+   * @since 0.2.0
    */
   default Map<String, List<String>> warnings() {
     return Map.of();
@@ -199,6 +201,7 @@ public interface Stacks {
    * @throws ConflictException if a service has not converged; the message explains the status of
    *     each such service
    * @throws io.swarm4j.model.UnavailableException if the swarm is closed before or during the wait
+   * @since 0.3.0
    */
   default StackConvergence awaitConverged(String name, Duration timeout) {
     return converged(name, await(name, timeout));
@@ -211,6 +214,7 @@ public interface Stacks {
    * @param name the name of the stack
    * @param timeout how long to wait
    * @return a stage that completes with the successful outcome for each service
+   * @since 0.3.0
    */
   default CompletionStage<StackConvergence> awaitConvergedAsync(String name, Duration timeout) {
     return awaitAsync(name, timeout).thenApply(outcome -> converged(name, outcome));

@@ -12,6 +12,8 @@ import java.util.Optional;
  * <p>Implementations are discovered through {@link java.util.ServiceLoader}. They are consulted for
  * those images of a stack for which nothing else is registered; see {@link Swarm.Builder#standIns}.
  * See {@code docs/stand-ins.md} in the manual.
+ *
+ * @since 0.4.0
  */
 @FunctionalInterface
 public interface StandIn {

@@ -149,6 +149,8 @@ public final class Swarm implements AutoCloseable {
   /**
    * {@return the name of the scope whose objects this instance looks up and lists, or an empty
    * string for the default scope}
+   *
+   * @since 0.3.0
    */
   public String scope() {
     return engine.scope();
@@ -158,6 +160,7 @@ public final class Swarm implements AutoCloseable {
    * {@return the API for creating and managing scopes, which separate tenants}
    *
    * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
+   * @since 0.3.0
    */
   public Scopes scopes() {
     return new ScopesApi(engine.requireOperator("scopes"), Swarm::new);
@@ -177,7 +180,11 @@ public final class Swarm implements AutoCloseable {
     return new NodesApi(engine.requireOperator("nodes"));
   }
 
-  /** {@return the history of what has happened to services, tasks and nodes, and why} */
+  /**
+   * {@return the history of what has happened to services, tasks and nodes, and why}
+   *
+   * @since 0.2.0
+   */
   public History history() {
     return new HistoryApi(scoped::view);
   }
@@ -197,6 +204,7 @@ public final class Swarm implements AutoCloseable {
    * @return the result of {@code work}
    * @throws io.swarm4j.model.InvalidSpecException if the name is longer than 128 characters or
    *     contains control characters
+   * @since 0.2.0
    */
   public <T> T as(String user, Supplier<T> work) {
     return Actor.as(user, work);
@@ -206,6 +214,7 @@ public final class Swarm implements AutoCloseable {
    * {@return the API for spreading running tasks evenly over the nodes}
    *
    * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
+   * @since 0.2.0
    */
   public Rebalance rebalance() {
     return new RebalanceApi(engine.requireOperator("rebalancing"));
@@ -239,7 +248,11 @@ public final class Swarm implements AutoCloseable {
     return new ConfigsApi(scoped);
   }
 
-  /** {@return the API for listing and releasing the named volumes of all nodes} */
+  /**
+   * {@return the API for listing and releasing the named volumes of all nodes}
+   *
+   * @since 0.3.0
+   */
   public SwarmVolumes volumes() {
     return new VolumesApi(scoped);
   }
@@ -255,6 +268,7 @@ public final class Swarm implements AutoCloseable {
    * @param codec converts the values to bytes and back
    * @return the records of that kind
    * @throws io.swarm4j.model.InvalidSpecException if the kind is invalid
+   * @since 0.3.0
    */
   public <T> Records<T> records(String kind, Records.Codec<T> codec) {
     return new RecordsApi<>(scoped, kind, codec);
@@ -292,6 +306,7 @@ public final class Swarm implements AutoCloseable {
    * @throws ConflictException if the id has already been used for a request with different content
    * @throws io.swarm4j.model.UnavailableException if the outcome is unknown; repeat the call with
    *     the same id
+   * @since 0.3.0
    */
   public long transact(String requestId, Consumer<SwarmTransaction> work) {
     return TransactCall.of(scoped, requestId, null, work).join();
@@ -310,6 +325,7 @@ public final class Swarm implements AutoCloseable {
    * @throws ConflictException if the id has already been used for a request with different content
    * @throws io.swarm4j.model.UnavailableException if the outcome is unknown; repeat the call with
    *     the same id
+   * @since 0.3.0
    */
   public long transact(String requestId, String content, Consumer<SwarmTransaction> work) {
     return TransactCall.of(scoped, requestId, Objects.requireNonNull(content, "content"), work)
@@ -323,6 +339,7 @@ public final class Swarm implements AutoCloseable {
    * @param requestId an id of 1 to 255 characters that makes the request safe to repeat
    * @param work the function that reads and writes through the transaction
    * @return a stage that completes with the revision of the commit
+   * @since 0.3.0
    */
   public CompletionStage<Long> transactAsync(String requestId, Consumer<SwarmTransaction> work) {
     return TransactCall.of(scoped, requestId, null, work).start();
@@ -338,6 +355,7 @@ public final class Swarm implements AutoCloseable {
    *     hash is stored
    * @param work the function that reads and writes through the transaction
    * @return a stage that completes with the revision of the commit
+   * @since 0.3.0
    */
   public CompletionStage<Long> transactAsync(
       String requestId, String content, Consumer<SwarmTransaction> work) {
@@ -353,6 +371,7 @@ public final class Swarm implements AutoCloseable {
    * @param controller the code that reconciles the swarm with one record
    * @return a registration that stops the controller when it is closed
    * @throws io.swarm4j.model.UnavailableException if the swarm is closed
+   * @since 0.3.0
    */
   public Controller.Registration control(Records<?> records, Controller controller) {
     return ControllerHost.start(scoped, records, controller);
@@ -370,6 +389,7 @@ public final class Swarm implements AutoCloseable {
    *
    * @return the usage report
    * @throws io.swarm4j.model.UnavailableException if the swarm has no leader
+   * @since 0.3.0
    */
   public UsageReport usage() {
     return engine.join(usageAsync());
@@ -380,6 +400,7 @@ public final class Swarm implements AutoCloseable {
    * the details and the possible failures.
    *
    * @return a stage that completes with the usage report
+   * @since 0.3.0
    */
   public CompletionStage<UsageReport> usageAsync() {
     return new UsageApi(engine).ofScope(engine.equals(scoped) ? scope() : null);
@@ -443,6 +464,7 @@ public final class Swarm implements AutoCloseable {
    *
    * @return the current statistics
    * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
+   * @since 0.2.0
    */
   public Counts counts() {
     Path directory = engine.requireOperator("the swarm's counts").options().dataDirectory();
@@ -468,6 +490,7 @@ public final class Swarm implements AutoCloseable {
    *
    * @throws ConflictException if fault injection was not enabled with {@link Builder#faults}
    * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
+   * @since 0.3.0
    */
   public Faults faults() {
     return engine
@@ -525,6 +548,7 @@ public final class Swarm implements AutoCloseable {
    * @throws ConflictException if some nodes still run an earlier version; the message names them
    * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
    * @see io.swarm4j.model.FeatureLevel
+   * @since 0.2.0
    */
   public Cluster finishUpgrade() {
     return engine.join(finishUpgradeAsync());
@@ -535,6 +559,7 @@ public final class Swarm implements AutoCloseable {
    * possible failures.
    *
    * @return a stage that completes with the cluster object with the raised feature level
+   * @since 0.3.0
    */
   public CompletionStage<Cluster> finishUpgradeAsync() {
     return new ClusterApi(engine.requireOperator("the swarm's settings")).finishUpgrade();
@@ -561,6 +586,7 @@ public final class Swarm implements AutoCloseable {
    * blocks, even while the swarm has no leader, but the snapshot may be out of date.
    *
    * @return the snapshot
+   * @since 0.2.0
    */
   public View knownView() {
     return engine.known();
@@ -571,6 +597,7 @@ public final class Swarm implements AutoCloseable {
    * never block, even while the swarm has no leader.
    *
    * @return the history, which may lack the latest events
+   * @since 0.2.0
    */
   public History knownHistory() {
     return new HistoryApi(scoped::known);
@@ -600,6 +627,7 @@ public final class Swarm implements AutoCloseable {
    * @param listener is called in order on a thread of the swarm
    * @return a handle that stops the watch when it is closed
    * @see #watch(long, Predicate, ChangeFeed.Listener)
+   * @since 0.2.0
    */
   public AutoCloseable watchInBatches(long after, Duration delay, ChangeFeed.Listener listener) {
     return engine.watches().watchInBatches(after, delay, listener);
@@ -627,6 +655,7 @@ public final class Swarm implements AutoCloseable {
    * @param listener is called in order on a thread of the swarm; a slow listener delays only its
    *     own notifications
    * @return a handle that stops the watch when it is closed
+   * @since 0.2.0
    */
   public AutoCloseable watchEvents(BiConsumer<SwarmEvent, View> listener) {
     return engine.watches().watch(listener);
@@ -729,6 +758,7 @@ public final class Swarm implements AutoCloseable {
    *
    * @param limit the longest grace period for any task, even if its service specifies a longer one
    * @throws io.swarm4j.model.InvalidSpecException if the limit is negative
+   * @since 0.2.0
    */
   public void close(Duration limit) {
     Check.of("Swarm").duration(limit, "limit").orThrow();
@@ -738,6 +768,8 @@ public final class Swarm implements AutoCloseable {
   /**
    * Returns whether the other object is a {@code Swarm} that gives access to the same manager and
    * the same scopes.
+   *
+   * @since 0.2.0
    */
   @Override
   public boolean equals(@Nullable Object other) {
@@ -882,6 +914,7 @@ public final class Swarm implements AutoCloseable {
      * @return this builder
      * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or is already
      *     registered for another program
+     * @since 0.3.0
      */
     public Builder image(String image, Program program) {
       programs.add(image, program);
@@ -895,6 +928,7 @@ public final class Swarm implements AutoCloseable {
      *
      * @param stack the stack whose images need substitutes; this method does not deploy it
      * @return this builder
+     * @since 0.4.0
      */
     public Builder standIns(Stack stack) {
       programs.addStandIns(stack);
@@ -946,6 +980,7 @@ public final class Swarm implements AutoCloseable {
      * @param factory creates the additional runtime of each node; it must not supply its own
      *     {@linkplain RuntimeFactory#network data plane}
      * @return this builder
+     * @since 0.3.0
      */
     public Builder addRuntime(RuntimeFactory factory) {
       addedRuntimes.add(Objects.requireNonNull(factory, "factory"));
@@ -958,6 +993,7 @@ public final class Swarm implements AutoCloseable {
      *
      * @param declared the singletons, shards and jobs
      * @return this builder
+     * @since 0.3.0
      */
     public Builder declare(Workers declared) {
       return declared.specs().isEmpty() ? this : addRuntime(declared);
@@ -1060,6 +1096,7 @@ public final class Swarm implements AutoCloseable {
      *
      * @param enabled whether to enable fault injection, which requires real time
      * @return this builder
+     * @since 0.3.0
      */
     public Builder faults(boolean enabled) {
       faults = enabled;
@@ -1072,6 +1109,7 @@ public final class Swarm implements AutoCloseable {
      *
      * @param link the hook, which runs after the hooks that were added before
      * @return this builder
+     * @since 0.3.0
      */
     public Builder admission(Admission link) {
       admission.add(Objects.requireNonNull(link, "link"));

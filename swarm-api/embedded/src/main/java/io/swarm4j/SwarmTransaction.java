@@ -23,6 +23,8 @@ import java.util.SortedMap;
  * <p>A transaction may contain up to 1,000 writes with a total of 1 MiB of values. It is not
  * thread-safe, and it cannot be used after the function that received it has returned. See {@code
  * docs/records.md} in the manual.
+ *
+ * @since 0.3.0
  */
 public interface SwarmTransaction {
 
@@ -114,6 +116,7 @@ public interface SwarmTransaction {
    *
    * @param service the name of a replicated service
    * @param replicas the new number of replicas
+   * @since 0.4.0
    */
   default void autoscale(String service, int replicas) {
     throw new UnsupportedOperationException("autoscale");

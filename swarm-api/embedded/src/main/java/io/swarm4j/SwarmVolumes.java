@@ -17,6 +17,8 @@ import java.util.concurrent.CompletionStage;
  * have a volume with the same name, append the node, as in {@code data@w1}.
  *
  * <p>Implementations are thread-safe. See {@code docs/volumes.md} in the manual.
+ *
+ * @since 0.3.0
  */
 public interface SwarmVolumes {
 
@@ -75,6 +77,7 @@ public interface SwarmVolumes {
    * @throws io.swarm4j.model.NotFoundException if there is no such volume
    * @throws io.swarm4j.model.ConflictException if the record cannot be removed, for example because
    *     a task uses the volume
+   * @since 0.4.0
    */
   default void delete(String volume) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());
@@ -86,6 +89,7 @@ public interface SwarmVolumes {
    *
    * @param volume the id, name, {@code name@node} or unique id prefix of the volume
    * @return a stage that completes when the change is committed
+   * @since 0.4.0
    */
   default CompletionStage<Void> deleteAsync(String volume) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());

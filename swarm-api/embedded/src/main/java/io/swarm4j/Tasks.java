@@ -67,6 +67,7 @@ public interface Tasks {
    * @param task the task
    * @param state a snapshot of the swarm's state, such as {@link Swarm#knownView()}
    * @return the explanation
+   * @since 0.2.0
    */
   default Explanation explain(Task task, View state) {
     return explain(task.id().toString());
@@ -206,6 +207,7 @@ public interface Tasks {
    * @return the usage report
    * @throws io.swarm4j.model.NotFoundException if there is no such task
    * @throws io.swarm4j.model.UnavailableException if the swarm has no leader
+   * @since 0.3.0
    */
   default UsageReport usage(String task) {
     throw new UnsupportedOperationException("usage");
@@ -217,6 +219,7 @@ public interface Tasks {
    *
    * @param task the id, name or unique id prefix of the task
    * @return a stage that completes with the usage report
+   * @since 0.3.0
    */
   default CompletionStage<UsageReport> usageAsync(String task) {
     throw new UnsupportedOperationException("usageAsync");

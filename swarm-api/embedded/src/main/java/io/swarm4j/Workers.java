@@ -57,6 +57,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>As a {@link RuntimeFactory}, this class creates the runtime that announces and runs the
  * workers on one node. Instances are immutable. See {@code docs/workers.md} in the manual.
+ *
+ * @since 0.3.0
  */
 public final class Workers implements RuntimeFactory {
   private final List<ServiceSpec> specs;

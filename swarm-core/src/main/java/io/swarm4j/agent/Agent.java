@@ -116,6 +116,8 @@ public final class Agent implements AutoCloseable {
   /**
    * Sets the listener that is notified of changes to the node's session, description and tasks.
    * Call this method before {@link #start}.
+   *
+   * @since 0.2.0
    */
   public void tell(AgentListener newListener) {
     listener = newListener;
@@ -128,6 +130,8 @@ public final class Agent implements AutoCloseable {
    *
    * <p>Use a separate loop if the agent's loop may block, for example on a DNS lookup during a
    * network partition.
+   *
+   * @since 0.3.0
    */
   public void watchLeaseOn(Loop watchdog) {
     fencing.watchOn(watchdog);
@@ -137,6 +141,7 @@ public final class Agent implements AutoCloseable {
    * Includes the connections that a load balancer has counted in this node's usage reports. Call
    * this method before {@link #start}.
    *
+   * @since 0.3.0
    * @deprecated This method is intended only for other parts of this library.
    */
   @Deprecated(since = "0.4.0")
@@ -148,6 +153,7 @@ public final class Agent implements AutoCloseable {
    * Returns whether this node has ever been asked to measure its tasks' usage. If so, a new leader
    * waits for the usage totals that the node keeps. This method may be called from any thread.
    *
+   * @since 0.3.0
    * @deprecated This method is intended only for other parts of this library.
    */
   @Deprecated(since = "0.4.0")
@@ -158,6 +164,8 @@ public final class Agent implements AutoCloseable {
   /**
    * Returns direct access to the logs, commands and connections of this node's own tasks, which
    * works without a manager. This method may be called from any thread.
+   *
+   * @since 0.2.0
    */
   public NodeStreams ownStreams() {
     return ownStreams;
@@ -201,6 +209,8 @@ public final class Agent implements AutoCloseable {
   /**
    * Returns the networks of this node's tasks, as listed in their assignments. This method may be
    * called from any thread.
+   *
+   * @since 0.2.0
    */
   public List<Network> networks() {
     return networks.values().stream().flatMap(List::stream).distinct().toList();
@@ -248,6 +258,8 @@ public final class Agent implements AutoCloseable {
    * Notifies this agent that a leader has been elected for a term. Unless the agent already knows
    * of that term, it registers again immediately instead of waiting for the previous leader to time
    * out. This method may be called from any thread.
+   *
+   * @since 0.3.0
    */
   public void leaderElected(long term) {
     loop.execute(() -> connection.leaderElected(term));
@@ -374,6 +386,8 @@ public final class Agent implements AutoCloseable {
   /**
    * Returns whether the leader has rejected this node as no longer being a member, and no session
    * has been opened since. This method may be called from any thread.
+   *
+   * @since 0.3.0
    */
   public boolean isRemoved() {
     return expelled;
@@ -453,6 +467,8 @@ public final class Agent implements AutoCloseable {
   /**
    * Returns whether this node has an open session with the leader. This method may be called from
    * any thread.
+   *
+   * @since 0.2.0
    */
   public boolean hasSession() {
     return connection.hasSession();
@@ -463,6 +479,7 @@ public final class Agent implements AutoCloseable {
    * passed. This method may be called from any thread.
    *
    * @param staying the tasks that may keep running and are not waited for
+   * @since 0.2.0
    */
   public CompletionStage<Void> idle(Duration limit, Set<TaskId> staying) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -478,6 +495,7 @@ public final class Agent implements AutoCloseable {
    * @param limit the maximum grace period for any task
    * @return a stage that completes once all tasks have ended. The caller must still call {@link
    *     #close}
+   * @since 0.2.0
    */
   public CompletionStage<Void> retire(Duration limit) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -494,6 +512,7 @@ public final class Agent implements AutoCloseable {
    * @param limit the maximum grace period for any task
    * @return a stage that completes once all tasks have ended and the leader has acknowledged that.
    *     The stage waits at most two seconds for the acknowledgement
+   * @since 0.3.0
    */
   public CompletionStage<Void> shutDown(Duration limit) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -532,6 +551,8 @@ public final class Agent implements AutoCloseable {
   /**
    * Changes the node's address, and opens a new session to report it to the leader. This method may
    * be called from any thread.
+   *
+   * @since 0.3.0
    */
   public void moveTo(String newAddress) {
     loop.execute(

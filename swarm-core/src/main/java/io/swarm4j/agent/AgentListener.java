@@ -10,6 +10,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * Receives an agent's local view of its node and tasks, whether or not a manager is reachable. The
  * methods are called on the agent's loop and must not block.
+ *
+ * @since 0.2.0
  */
 @Internal
 public interface AgentListener {
@@ -25,6 +27,7 @@ public interface AgentListener {
    * Called when the node learns that it was removed from the swarm.
    *
    * @param ended a stage that completes on the agent's loop once the node's tasks have stopped
+   * @since 0.3.0
    */
   default void expelled(CompletionStage<Void> ended) {}
 

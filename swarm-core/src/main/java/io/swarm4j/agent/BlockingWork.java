@@ -203,6 +203,8 @@ public final class BlockingWork implements Executor, AutoCloseable {
   /**
    * Stops accepting new work, and lets the accepted work run to completion. This method waits
    * briefly for idle threads to exit, but does not wait for running work.
+   *
+   * @since 0.2.0
    */
   public void finish() {
     List<Thread> over;

@@ -94,16 +94,18 @@ public interface Container {
    * Registers a listener for the task's IP address, for runtimes in which the address becomes known
    * or changes after {@link #start}. The listener is called on any thread, immediately if the
    * address is known and again after each change. The default implementation ignores the listener.
+   *
+   * @since 0.2.0
    */
   default void onAddress(Consumer<Ip> listener) {}
 
   /**
-   * Registers a listener that is notified when the container's program stops or restarts without
-   * ending the task. This happens with a standalone container, which a client can stop and start
-   * again.
+   * Registers a listener for a program that a client can stop and restart while its task continues,
+   * such as a standalone container. The listener receives the exit code when the program has
+   * stopped, and null when it is running. It may be called on any thread. The default
+   * implementation ignores the listener.
    *
-   * <p>The listener receives the exit code when the program has stopped, and null when it is
-   * running. It may be called on any thread. The default implementation ignores the listener.
+   * @since 0.2.0
    */
   default void onStandstill(Consumer<@Nullable Integer> listener) {}
 
@@ -114,6 +116,8 @@ public interface Container {
    *
    * <p>The listener receives an explanation on any thread, for example the name and stack trace of
    * a thread that ignores interrupts.
+   *
+   * @since 0.3.0
    */
   default void onLinger(Consumer<String> listener) {}
 
@@ -121,6 +125,8 @@ public interface Container {
    * Registers a listener for the TCP ports on which the task listens. The listener is called on any
    * thread, immediately for each open port and later for each port that the task opens. Call this
    * method after {@link #start} has completed. The default implementation ignores the listener.
+   *
+   * @since 0.2.0
    */
   default void onPort(Consumer<Integer> listener) {}
 
@@ -130,6 +136,8 @@ public interface Container {
    * An empty list means that no probing is needed, because the task is known to listen on all its
    * ports. The default implementation returns an empty list. Call this method after {@link #start}
    * has completed.
+   *
+   * @since 0.3.0
    */
   default List<Integer> awaitedPorts() {
     return List.of();
@@ -138,6 +146,8 @@ public interface Container {
   /**
    * Checks whether the task is listening on a TCP port. By default, this runs a TCP probe against
    * the port.
+   *
+   * @since 0.3.0
    */
   default CompletionStage<Boolean> listensOn(int port, Duration timeout) {
     return probe(new Probe.Tcp(port), timeout).thenApply(ProbeResult::healthy);
@@ -238,6 +248,7 @@ public interface Container {
    * operation is not supported.
    *
    * @param options the options for {@code ps}, such as {@code -ef}. Some runtimes ignore them
+   * @since 0.2.0
    */
   default CompletionStage<ProcessTable> processes(List<String> options) {
     String text = "the runtime of task " + task() + " cannot list processes";
@@ -252,6 +263,8 @@ public interface Container {
    * <p>The stdin of {@code streams} is sent to the task and then closed. The task's data is written
    * to stdout, which is closed when the data ends. The interaction exits when both directions have
    * ended.
+   *
+   * @since 0.3.0
    */
   default CompletionStage<Interaction> connect(int port, ExecStreams streams) {
     return unsupported("cannot open connections to tasks");
@@ -266,6 +279,8 @@ public interface Container {
   /**
    * Returns whether {@link #usage} includes the task's connections. If it does not, which is the
    * default, the load balancers and the node count the connections instead.
+   *
+   * @since 0.3.0
    */
   default boolean countsConnections() {
     return false;
@@ -301,7 +316,11 @@ public interface Container {
   /** The result of one run of a health probe. */
   record ProbeResult(boolean healthy, int exitCode, String output) {
 
-    /** Returns the unhealthy result of a probe that did not finish within its timeout. */
+    /**
+     * Returns the unhealthy result of a probe that did not finish within its timeout.
+     *
+     * @since 0.2.0
+     */
     public static ProbeResult late(Duration timeout) {
       BigDecimal seconds = BigDecimal.valueOf(timeout.toMillis(), 3).stripTrailingZeros();
       return new ProbeResult(false, -1, "no answer within " + seconds.toPlainString() + " s");

@@ -11,6 +11,8 @@ import java.util.function.Consumer;
  * <p>A line that is longer than 1 MiB is delivered in pieces, so that output without line breaks
  * cannot exhaust the memory. Every piece except the last ends with {@code …}, and UTF-8 characters
  * are never split. This class is thread-safe.
+ *
+ * @since 0.2.0
  */
 public final class LineSplitter extends OutputStream {
   /** The maximum length, in bytes, of a line that is delivered in one piece. */

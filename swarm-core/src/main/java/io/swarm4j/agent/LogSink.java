@@ -26,6 +26,8 @@ public interface LogSink {
   /**
    * Called when lines are missing at this position, because they were evicted from the log before
    * they could be delivered.
+   *
+   * @since 0.2.0
    */
   default void lost() {}
 

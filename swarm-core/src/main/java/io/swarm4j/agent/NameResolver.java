@@ -32,6 +32,8 @@ public interface NameResolver {
   /**
    * Returns whether a task's address belongs to this machine, so that the task can bind to it. By
    * default, only loopback addresses do.
+   *
+   * @since 0.3.0
    */
   default boolean isLocal(Ip address) {
     return address.toInetAddress().isLoopbackAddress();
@@ -40,6 +42,8 @@ public interface NameResolver {
   /**
    * Returns the port mapping that applies when all tasks share one IP address. Returns null, the
    * default, if each task has its own addresses.
+   *
+   * @since 0.2.0
    */
   default @Nullable PortMap ports() {
     return null;

@@ -34,6 +34,7 @@ public final class NetProbe {
    * Probes whether a server accepts a TCP connection from the given source address.
    *
    * @param source an address of this machine, or null to let the operating system choose
+   * @since 0.3.0
    */
   public static ProbeResult tcp(
       @Nullable InetAddress source, InetAddress address, int port, Duration timeout) {
@@ -54,6 +55,7 @@ public final class NetProbe {
    * from 200 to 399.
    *
    * @param source an address of this machine, or null to let the operating system choose
+   * @since 0.3.0
    */
   public static ProbeResult http(
       @Nullable InetAddress source, InetAddress address, int port, String path, Duration timeout) {

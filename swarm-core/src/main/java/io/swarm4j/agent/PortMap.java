@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>On such a machine, tasks and services still have their own addresses, but these addresses
  * exist only within the swarm. Each of their ports is backed by a different port on 127.0.0.1. This
  * class is thread-safe.
+ *
+ * @since 0.2.0
  */
 public final class PortMap {
   private static final InetAddress MACHINE = Ip.v4(127, 0, 0, 1).toInetAddress();

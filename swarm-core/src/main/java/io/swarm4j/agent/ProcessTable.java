@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  *
  * @param titles the names of the columns
  * @param rows one row for each process, with a value for each column
+ * @since 0.2.0
  */
 public record ProcessTable(List<String> titles, List<List<String>> rows) {
   private static final List<String> USUAL = List.of("UID", "PID", "PPID", "TIME", "CMD");

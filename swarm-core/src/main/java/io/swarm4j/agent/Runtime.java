@@ -67,6 +67,8 @@ public interface Runtime extends AutoCloseable {
   /**
    * Returns the named volumes that this runtime manages. The default is {@link Volumes#NONE}, which
    * also suits a runtime whose engine manages the volumes.
+   *
+   * @since 0.2.0
    */
   default Volumes volumes() {
     return Volumes.NONE;
@@ -115,11 +117,12 @@ public interface Runtime extends AutoCloseable {
   default void releaseImages(Set<ImageUse> unneeded, Set<ImageUse> abandoned) {}
 
   /**
-   * Deletes a named volume and its data. The returned stage also completes normally if the volume
-   * does not exist. If the stage fails, the agent calls this method again.
+   * Deletes a named volume with its data; completes normally if there is none. After a failure it
+   * is called again.
    *
-   * @param scope the volume's scope, or null for the default scope
-   * @param name the volume's name, or an empty string for all volumes of a named scope
+   * @param scope null for the default scope
+   * @param name empty for all volumes of a named scope
+   * @since 0.4.0
    */
   default CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
     return scope == null ? volumes().remove(name) : CompletableFuture.completedFuture(false);
@@ -140,6 +143,7 @@ public interface Runtime extends AutoCloseable {
    *
    * @return for each task, a handle that keeps the task's sockets open until the handle is closed.
    *     The map is empty if the runtime does not support this, which is the default
+   * @since 0.3.0
    */
   default Map<TaskId, AutoCloseable> silence() {
     return Map.of();

@@ -44,6 +44,8 @@ public final class TaskAddresses {
    *
    * <p>Returns null for a loopback address, because load balancers do not need the status to find
    * such a task.
+   *
+   * @since 0.3.0
    */
   public static @Nullable Ip routed(TaskContext context) {
     InetAddress first = first(context);
@@ -54,6 +56,8 @@ public final class TaskAddresses {
    * Returns the map from the ports of tasks to the ports of this machine. The map is used when
    * tasks share 127.0.0.1 instead of having their own addresses. Returns null if this task does not
    * share that address.
+   *
+   * @since 0.2.0
    */
   public static @Nullable PortMap sharedBy(TaskContext context) {
     return context.task().attachments().isEmpty() ? null : context.names().ports();
@@ -62,12 +66,18 @@ public final class TaskAddresses {
   /**
    * Returns the addresses that the swarm has assigned to the task, whether or not the task can bind
    * to them.
+   *
+   * @since 0.2.0
    */
   public static List<Ip> assigned(TaskContext context) {
     return context.task().attachments().stream().map(Attachment::address).toList();
   }
 
-  /** Returns the socket address on this machine that corresponds to the task's own {@code port}. */
+  /**
+   * Returns the socket address on this machine that corresponds to the task's own {@code port}.
+   *
+   * @since 0.2.0
+   */
   public static InetSocketAddress own(TaskContext context, int port) {
     PortMap shared = sharedBy(context);
     InetSocketAddress elsewhere =
@@ -83,6 +93,7 @@ public final class TaskAddresses {
    * @param addresses the addresses that {@link #resolve} has returned for the destination
    * @throws ConnectException if ports are translated, and no task or service listens on that port
    *     of the destination
+   * @since 0.2.0
    */
   public static InetSocketAddress reach(TaskContext context, List<InetAddress> addresses, int port)
       throws ConnectException {

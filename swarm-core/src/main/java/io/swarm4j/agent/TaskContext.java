@@ -42,7 +42,11 @@ public record TaskContext(
     @Nullable ScopeId scope,
     boolean checksImage) {
 
-  /** Creates the context of a task that may run any image that its node has. */
+  /**
+   * Creates the context of a task that may run any image that its node has.
+   *
+   * @since 0.3.0
+   */
   public TaskContext(
       Task task,
       ServiceSpec service,
@@ -92,6 +96,8 @@ public record TaskContext(
     /**
      * Returns the distinct secret and config versions of the given files. Files without a known
      * version are skipped.
+     *
+     * @since 0.2.0
      */
     public static List<PayloadVersion> versions(List<TaskFile> files) {
       return files.stream().map(TaskFile::source).filter(Objects::nonNull).distinct().toList();
@@ -105,7 +111,11 @@ public record TaskContext(
       return kind == other.kind && target.equals(other.target);
     }
 
-    /** Returns the file's absolute path inside the task. */
+    /**
+     * Returns the file's absolute path inside the task.
+     *
+     * @since 0.2.0
+     */
     public String path() {
       return target.pathIn(kind.folder());
     }
@@ -126,6 +136,8 @@ public record TaskContext(
       /**
        * Returns the default directory of secrets or of configs inside a task. A relative target
        * path of such a file is resolved against this directory.
+       *
+       * @since 0.2.0
        */
       public String folder() {
         return this == SECRET ? FileTarget.SECRETS : "/";

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The named volumes that a runtime stores on its node. Volumes outlive the tasks that use them.
  * Implementations must be thread-safe.
+ *
+ * @since 0.2.0
  */
 public interface Volumes {
 

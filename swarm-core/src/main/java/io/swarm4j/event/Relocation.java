@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param to the host name of the node that runs the replacement task, or an empty string while no
  *     node has been chosen
  * @param why the reason for the move, such as {@code node w1 is drained}
+ * @since 0.2.0
  */
 @Internal
 public record Relocation(String task, String from, String to, String why) {
@@ -64,6 +65,7 @@ public record Relocation(String task, String from, String to, String why) {
    * description of the task's move, if there is one.
    *
    * @param error the task's error, redacted as the reader's permissions require
+   * @since 0.3.0
    */
   public static String remark(State state, Task task, String error) {
     Relocation arrival = task.state().isBefore(TaskState.RUNNING) ? to(state, task) : null;

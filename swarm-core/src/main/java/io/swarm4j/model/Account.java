@@ -16,6 +16,7 @@ import java.util.List;
  * @param doing the action that the swarm is taking, or a statement that nothing is left to do
  * @param since the time at which the current situation began
  * @param problems the reasons why the object is not in its desired state, and any other problems
+ * @since 0.2.0
  */
 public record Account(
     String name,

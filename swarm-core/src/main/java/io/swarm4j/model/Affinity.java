@@ -17,6 +17,7 @@ import java.util.Set;
  * @param attribute the node attribute that defines what counts as near, such as {@code
  *     node.labels.zone}; null means {@code node.id}, which requires the same node
  * @param weight the weight of a preferred rule, from 1 to 100, or 0 for a required rule
+ * @since 0.2.0
  */
 public record Affinity(Kind kind, String service, String attribute, int weight) {
   /** The highest weight that a preferred placement rule can have. */

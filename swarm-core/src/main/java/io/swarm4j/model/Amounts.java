@@ -1,6 +1,10 @@
 package io.swarm4j.model;
 
-/** Formats amounts of memory and CPU for messages. */
+/**
+ * Formats amounts of memory and CPU for messages.
+ *
+ * @since 0.2.0
+ */
 @Internal
 public final class Amounts {
   private static final String[] UNITS = {"bytes", "KiB", "MiB", "GiB", "TiB"};

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The runtime of each node implements these networks locally. They are not stored, and have the
  * same fixed ids in every swarm. A user-created network with one of these names takes precedence
  * over the built-in network.
+ *
+ * @since 0.2.0
  */
 public final class BuiltInNetworks {
   private static final Map<String, Network> BY_NAME =

@@ -11,6 +11,7 @@ import java.util.List;
  * @param key the private key of the root, in PKCS #8 format
  * @param certificates the client certificates of the default scope. Every other {@link Scope}
  *     stores its own certificates
+ * @since 0.3.0
  */
 public record ClientAuthority(String root, Payload key, List<ClientCertificate> certificates) {
 

@@ -10,5 +10,6 @@ import java.time.Instant;
  * @param role the permissions of the client in its scope
  * @param fingerprint the SHA-256 hash of the certificate, in hexadecimal
  * @param expires the time at which the certificate expires
+ * @since 0.3.0
  */
 public record ClientCertificate(String name, ScopeRole role, String fingerprint, Instant expires) {}

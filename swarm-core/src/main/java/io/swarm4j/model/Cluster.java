@@ -56,6 +56,7 @@ public record Cluster(
    * @param clientAuthority the certificate authority for clients of the Engine API, or null until
    *     the first client certificate is issued
    * @throws UnknownLevelException if the feature level is higher than this version supports
+   * @since 0.3.0
    */
   public Cluster {
     overlayKeys = Copies.list(overlayKeys);
@@ -140,6 +141,7 @@ public record Cluster(
    * @param overlayKeys the keys that encrypt overlay networks, oldest first
    * @param featureLevel the {@link FeatureLevel} that all nodes of the swarm support
    * @throws UnknownLevelException if the feature level is higher than this version supports
+   * @since 0.2.0
    */
   public Cluster(
       ClusterId id,
@@ -169,6 +171,7 @@ public record Cluster(
    * @param featureLevel the {@link FeatureLevel} that all nodes of the swarm support
    * @param rebalancing the status of the most recent rebalancing, or null if there was none
    * @throws UnknownLevelException if the feature level is higher than this version supports
+   * @since 0.2.0
    */
   public Cluster(
       ClusterId id,
@@ -310,6 +313,7 @@ public record Cluster(
    *
    * @param newLevel the new feature level
    * @throws UnknownLevelException if the level is higher than this version supports
+   * @since 0.2.0
    */
   public Cluster withFeatureLevel(int newLevel) {
     return new Cluster(
@@ -329,6 +333,7 @@ public record Cluster(
    * {@return a copy of this cluster with the given rebalancing status}
    *
    * @param newRebalancing the status of the most recent rebalancing
+   * @since 0.2.0
    */
   public Cluster withRebalancing(Rebalancing newRebalancing) {
     return new Cluster(
@@ -348,6 +353,7 @@ public record Cluster(
    * {@return a copy of this cluster with the given certificate authority for clients}
    *
    * @param newAuthority the new state of the authority
+   * @since 0.3.0
    */
   public Cluster withClientAuthority(ClientAuthority newAuthority) {
     return new Cluster(

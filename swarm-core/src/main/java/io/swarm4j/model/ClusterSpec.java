@@ -82,6 +82,8 @@ public record ClusterSpec(
 
   /**
    * The default UDP port for overlay traffic, which is the port that IANA has registered for VXLAN.
+   *
+   * @since 0.2.0
    */
   public static final int DEFAULT_DATA_PATH_PORT = 4789;
 
@@ -181,6 +183,7 @@ public record ClusterSpec(
    *     million
    * @throws InvalidSpecException if a setting is out of range, there is no address pool, or two
    *     quotas have the same label and value
+   * @since 0.2.0
    */
   public ClusterSpec(
       String name,
@@ -250,6 +253,7 @@ public record ClusterSpec(
    *     1024 to 49151, or 0 for {@link #DEFAULT_DATA_PATH_PORT}
    * @throws InvalidSpecException if a setting is out of range, there is no address pool, or two
    *     quotas have the same label and value
+   * @since 0.2.0
    */
   public ClusterSpec(
       String name,
@@ -326,6 +330,7 @@ public record ClusterSpec(
    *     seconds to 10 minutes, or null for Docker's timing
    * @throws InvalidSpecException if a setting is out of range, there is no address pool, or two
    *     quotas have the same label and value
+   * @since 0.3.0
    */
   public ClusterSpec(
       String name,
@@ -405,6 +410,7 @@ public record ClusterSpec(
    * @param scopePolicy the policy that named scopes inherit, or null for none
    * @throws InvalidSpecException if a setting is out of range, there is no address pool, or two
    *     quotas have the same label and value
+   * @since 0.4.0
    */
   public ClusterSpec {
     name = Copies.or(name, ONLY_NAME);
@@ -466,6 +472,8 @@ public record ClusterSpec(
   /**
    * {@return the UDP port for overlay traffic, which is {@link #DEFAULT_DATA_PATH_PORT} if no port
    * is set}
+   *
+   * @since 0.2.0
    */
   public int effectiveDataPathPort() {
     return dataPathPort == 0 ? DEFAULT_DATA_PATH_PORT : dataPathPort;

@@ -69,6 +69,7 @@ public record Constraint(String key, Operator operator, String value, String wri
    * @param written the original expression if it contains spaces around its parts, or else an empty
    *     string
    * @throws InvalidSpecException if the key or the value is malformed
+   * @since 0.2.0
    */
   public Constraint {
     written = Copies.or(written, "");
@@ -139,6 +140,7 @@ public record Constraint(String key, Operator operator, String value, String wri
    *
    * @return a message that reports the unknown key and suggests a correction, or an empty string if
    *     the key is known
+   * @since 0.2.0
    */
   public String misnomer() {
     if (NodeAttribute.exists(key)) {
@@ -205,6 +207,8 @@ public record Constraint(String key, Operator operator, String value, String wri
   /**
    * {@return the expression exactly as it was parsed, including any spaces} The original text is
    * kept because clients look up constraints by their text.
+   *
+   * @since 0.2.0
    */
   public String asWritten() {
     return written.isEmpty() ? toString() : written;

@@ -3,6 +3,8 @@ package io.swarm4j.model;
 /**
  * Derives the host name of a task's container. Runtimes and DNS servers share this class so that
  * they agree on the name.
+ *
+ * @since 0.2.0
  */
 @Internal
 public final class ContainerHostName {

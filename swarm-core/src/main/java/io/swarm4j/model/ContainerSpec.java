@@ -262,6 +262,7 @@ public record ContainerSpec(
    * @param oomScoreAdj the adjustment of the kernel's out-of-memory score, from -1000 to 1000
    * @throws InvalidSpecException if the image is missing or malformed, another value is invalid, or
    *     a list contains duplicates
+   * @since 0.2.0
    */
   public ContainerSpec {
     command = Copies.list(command);
@@ -353,6 +354,7 @@ public record ContainerSpec(
    *
    * @param ofImage the image's health check, or null if the image has none
    * @return the health check, or an empty optional if neither this spec nor the image has one
+   * @since 0.2.0
    */
   public Optional<HealthCheck> effectiveHealth(@Nullable HealthCheck ofImage) {
     if (health != null || ofImage == null) {
@@ -362,8 +364,10 @@ public record ContainerSpec(
   }
 
   /**
-   * {@return all extra entries for the task's hosts file} The list is grouped by host name. Several
-   * addresses of one name keep the order in which they were given.
+   * {@return all extra entries for the task's hosts file} The addresses of each host name are
+   * adjacent, in the order in which they were given.
+   *
+   * @since 0.2.0
    */
   public List<HostAddress> hostAddresses() {
     List<HostAddress> lines = new ArrayList<>();
@@ -380,6 +384,7 @@ public record ContainerSpec(
    *
    * @param lines the entries that replace the current ones. A host name may occur with several
    *     addresses
+   * @since 0.2.0
    */
   public ContainerSpec withHostAddresses(List<HostAddress> lines) {
     if (lines.isEmpty() && hosts.isEmpty()) {

@@ -11,6 +11,7 @@ import java.util.Map;
  * @param since the time at which the drain began
  * @param until the deadline at which the tasks that are still on the node are stopped
  * @param tasks the number of tasks that the node had when the drain began
+ * @since 0.2.0
  */
 public record Drain(Instant since, Instant until, int tasks) {
   private static final String PREFIX = "swarm4j.drain.";

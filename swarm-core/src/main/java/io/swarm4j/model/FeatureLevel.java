@@ -14,6 +14,8 @@ import java.util.List;
  * understands is annotated with {@link SinceLevel}, and is not written until all nodes support its
  * level. The current level of a swarm is stored in {@link Cluster#featureLevel()}. See {@code
  * docs/compatibility.md} in the manual.
+ *
+ * @since 0.2.0
  */
 public final class FeatureLevel {
   /** The feature level of version 0.1.0, which was released before levels were introduced. */

@@ -17,7 +17,11 @@ public record FileTarget(String name, String uid, String gid, int mode) {
   /** The default file permissions, which let all users read the file, as in Docker. */
   public static final int DEFAULT_MODE = 0444;
 
-  /** The directory inside a task that contains the secrets whose target is not an absolute path. */
+  /**
+   * The directory inside a task that contains the secrets whose target is not an absolute path.
+   *
+   * @since 0.2.0
+   */
   public static final String SECRETS = "/run/secrets/";
 
   private static final Set<String> DOT_SEGMENTS = Set.of(".", "..");
@@ -76,6 +80,7 @@ public record FileTarget(String name, String uid, String gid, int mode) {
    * @param folder the directory against which a relative path is resolved, with a trailing slash
    * @param path a relative or absolute path
    * @return the absolute path
+   * @since 0.2.0
    */
   public static String absolute(String folder, String path) {
     return (path.startsWith("/") ? path : folder + path).replaceAll("/{2,}", "/");

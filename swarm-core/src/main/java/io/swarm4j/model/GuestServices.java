@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The swarm can neither move nor stop such a container. The task therefore stays on its node
  * until the node is removed, even if the node is drained or down.
+ *
+ * @since 0.2.0
  */
 @Internal
 public final class GuestServices {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     to keep the image's value
  * @param startInterval the time between two probes during the start period, or null to keep the
  *     image's value
+ * @since 0.2.0
  */
 public record HealthTimes(
     @Nullable Duration interval,

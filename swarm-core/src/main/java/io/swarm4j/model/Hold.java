@@ -22,6 +22,7 @@ import java.util.Map;
  * @param completedJobs the names of the jobs that have completed a run for this release
  * @param promoted whether a user has approved the release. The approval takes effect once the jobs
  *     and canaries have succeeded
+ * @since 0.3.0
  */
 public record Hold(
     Stage stage,

@@ -6,6 +6,7 @@ package io.swarm4j.model;
  * @param name the host name
  * @param address an IPv4 or IPv6 address, or {@code host-gateway} for the address of the task's
  *     node
+ * @since 0.2.0
  */
 public record HostAddress(String name, String address) {
   /**

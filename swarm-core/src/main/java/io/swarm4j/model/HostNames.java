@@ -6,6 +6,8 @@ import java.util.regex.Pattern;
  * Validates the host names of nodes. The rules are deliberately loose, to accept the names that
  * real machines have. A name has at most 253 letters, digits, dots, hyphens and underscores, and
  * does not start with a dot or hyphen.
+ *
+ * @since 0.2.0
  */
 public final class HostNames {
   private static final Pattern FORM = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}._-]{0,252}");

@@ -103,6 +103,7 @@ public record JobPolicy(
    * @param concurrentRuns the number of runs that may be active at the same time, at most 256, or 0
    *     for the default of 1
    * @throws InvalidSpecException if a value is out of range, or two settings contradict each other
+   * @since 0.3.0
    */
   public JobPolicy {
     parameters = Copies.map(parameters);

@@ -91,6 +91,7 @@ public record JobRun(
    * @param parameters the parameters that were passed to the run, without the policy's defaults
    * @param reachesLaterNodes whether nodes that join after this run of a global job has finished
    *     also execute it
+   * @since 0.2.0
    */
   public JobRun {
     parameters = Copies.map(parameters);

@@ -41,6 +41,8 @@ public record JobSchedule(
     /**
      * The new run waits until the earlier runs have finished. It is skipped if 100 runs are already
      * waiting.
+     *
+     * @since 0.3.0
      */
     @SinceLevel(3)
     QUEUE

@@ -16,6 +16,8 @@ import java.util.regex.Pattern;
  *
  * <p>The read methods record invalid values and return the default instead. Call {@link #end} last
  * to report all faults together. This class is not thread-safe.
+ *
+ * @since 0.2.0
  */
 @Internal
 public final class LabelReader {

@@ -33,6 +33,7 @@ public record Meta(
    * @param updatedAt the time at which the object was last written
    * @param scope the name of the object's {@link Scope}, or an empty string for the default scope
    * @param owner the id of the record that owns the object, or null if there is none
+   * @since 0.3.0
    */
   public Meta {
     scope = scope == null || scope.isEmpty() ? Scope.DEFAULT : scope;
@@ -56,6 +57,7 @@ public record Meta(
    * @param createdAt the time at which the object was first written
    * @param updatedAt the time at which the object was last written
    * @param scope the name of the object's {@link Scope}, or an empty string for the default scope
+   * @since 0.3.0
    */
   public Meta(long version, Instant createdAt, Instant updatedAt, String scope) {
     this(version, createdAt, updatedAt, scope, null);
@@ -66,6 +68,7 @@ public record Meta(
    *
    * @param record the id of the {@link StoredRecord} that owns the object, or null to keep the
    *     current owner
+   * @since 0.3.0
    */
   public Meta ownedBy(@Nullable RecordId record) {
     return record == null ? this : new Meta(version, createdAt, updatedAt, scope, record);
@@ -75,6 +78,7 @@ public record Meta(
    * {@return a copy of this metadata that belongs to the given scope}
    *
    * @param newScope the name of the scope, or an empty string for the default scope
+   * @since 0.3.0
    */
   public Meta in(String newScope) {
     return scope.equals(newScope) ? this : new Meta(version, createdAt, updatedAt, newScope, owner);

@@ -74,6 +74,8 @@ public record Mount(
   /**
    * {@return whether this mount is a named volume of the {@code local} driver} Such a volume keeps
    * its data on one node. When a task is replaced, its replacement can reuse the data on that node.
+   *
+   * @since 0.2.0
    */
   public boolean isLocalData() {
     return type == MountType.VOLUME && source != null && (driver == null || driver.equals("local"));
@@ -146,6 +148,7 @@ public record Mount(
    * @param options additional mount options
    * @throws InvalidSpecException if the target is missing, a bind mount has no source, a tmpfs has
    *     a source, or the tmpfs size is negative
+   * @since 0.2.0
    */
   public Mount {
     type = Copies.or(type, MountType.VOLUME);

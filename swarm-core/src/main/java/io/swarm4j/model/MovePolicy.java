@@ -24,6 +24,7 @@ import java.util.Map;
  * @param localData whether a new task prefers or requires the node that has its slot's named
  *     volume. The label is {@code swarm4j.moves.local-data}, with the value {@code prefers} (the
  *     default) or {@code requires}
+ * @since 0.2.0
  */
 public record MovePolicy(
     Allowance maxMissing,

@@ -26,6 +26,7 @@ public record NetworkAttachmentSpec(
    *     address
    * @param driverOptions options for the network driver
    * @throws InvalidSpecException if the network is null or blank
+   * @since 0.2.0
    */
   public NetworkAttachmentSpec {
     aliases = Copies.list(aliases);

@@ -49,6 +49,7 @@ public record Node(
    * @param attachments the node's own addresses on the networks that its tasks use, if the data
    *     plane needs such addresses
    * @param drain the status of the node's drain, or null if the node is not being drained
+   * @since 0.2.0
    */
   public Node {
     meta = Copies.or(meta, Meta.NEW);
@@ -60,6 +61,8 @@ public record Node(
   /**
    * {@return the resources that tasks can reserve on this node} These are the node's reported
    * resources, adjusted by the reservation and overcommit labels in {@link NodeLabels}.
+   *
+   * @since 0.2.0
    */
   public Resources capacity() {
     return NodeLabels.capacity(description.resources(), spec.labels());
@@ -74,6 +77,8 @@ public record Node(
   /**
    * Returns a copy of this node with the given drain status, which is null if the node is not being
    * drained.
+   *
+   * @since 0.2.0
    */
   @Override
   public Node withDrain(@Nullable Drain newDrain) {

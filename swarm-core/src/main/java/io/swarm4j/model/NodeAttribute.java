@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The attributes are {@code node.id}, {@code node.hostname}, {@code node.ip}, {@code node.role},
  * {@code node.platform.os}, {@code node.platform.arch}, {@code node.labels.<key>} and {@code
  * engine.labels.<key>}.
+ *
+ * @since 0.2.0
  */
 public final class NodeAttribute {
   /** The name of the attribute that identifies each individual node. */

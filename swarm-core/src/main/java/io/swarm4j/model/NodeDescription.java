@@ -143,6 +143,7 @@ public record NodeDescription(
    * @param trouble a description of any other problem of the runtime, or an empty string if there
    *     is none
    * @param featureLevel the highest {@link FeatureLevel} that the node supports
+   * @since 0.2.0
    */
   public NodeDescription(
       String hostname,
@@ -188,6 +189,7 @@ public record NodeDescription(
    * @param featureLevel the highest {@link FeatureLevel} that the node supports
    * @param relay the relay through which other machines reach the node's tasks, or null if the node
    *     has no relay
+   * @since 0.2.0
    */
   public NodeDescription(
       String hostname,
@@ -245,6 +247,7 @@ public record NodeDescription(
    *     path
    * @param ownRanges the addresses of the host and the subnets of its engine's bridges, which tasks
    *     of named scopes must not reach
+   * @since 0.3.0
    */
   public NodeDescription(
       String hostname,
@@ -311,6 +314,7 @@ public record NodeDescription(
    *     of named scopes must not reach
    * @param reservedPorts the ports on which the node itself listens, which services under the
    *     restricted profile cannot publish
+   * @since 0.4.0
    */
   public NodeDescription {
     reservedPorts = Copies.list(reservedPorts);
@@ -359,6 +363,7 @@ public record NodeDescription(
    *
    * @param registered the image names under which Java code or programs are registered on the node
    * @param pulls whether the node can pull other images, as a container engine can
+   * @since 0.3.0
    */
   public record Images(List<String> registered, boolean pulls) {
     /**
@@ -415,6 +420,7 @@ public record NodeDescription(
    * @param address the address of the relay, as {@code host:port}
    * @param machine an identifier of the node's machine. Nodes with the same identifier share a
    *     loopback network
+   * @since 0.2.0
    */
   public record Relay(String address, String machine) {}
 }

@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 /**
  * Defines the node labels that control scheduling. They assign a node to a pool, withhold resources
  * from tasks, or overcommit CPUs. See {@code docs/placement.md} in the manual.
+ *
+ * @since 0.2.0
  */
 public final class NodeLabels {
   /**

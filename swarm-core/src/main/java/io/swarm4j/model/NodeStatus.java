@@ -29,6 +29,8 @@ public record NodeStatus(NodeState state, String message, String address, Instan
    * <p>The swarm does not use this method to decide when a replacement may start. It tracks that
    * for each fenced task, and marks the task as {@link TaskState#ORPHANED} when its lease has
    * expired.
+   *
+   * @since 0.3.0
    */
   public boolean isLeaseExpired() {
     return state == NodeState.DOWN && message.equals(LEASE_EXPIRED);
@@ -38,6 +40,7 @@ public record NodeStatus(NodeState state, String message, String address, Instan
    * {@return a copy of this status that marks the node as down because its lease has expired}
    *
    * @param at the current time, which becomes {@link #since()} unless the node is already down
+   * @since 0.3.0
    */
   public NodeStatus withLeaseExpired(Instant at) {
     return to(NodeState.DOWN, LEASE_EXPIRED, state == NodeState.DOWN ? since : at);

@@ -87,6 +87,7 @@ public record Placement(
    * @param priority the scheduling priority, from -1000 to 1000
    * @throws InvalidSpecException if a number is out of range, or two required affinity rules
    *     contradict each other
+   * @since 0.2.0
    */
   public Placement {
     constraints = Copies.list(constraints);
@@ -122,7 +123,11 @@ public record Placement(
         List.of(constraints).stream().map(Constraint::parse).toList(), List.of(), 0, List.of());
   }
 
-  /** {@return whether this placement has any affinities, topology limits or soft constraints} */
+  /**
+   * {@return whether this placement has any affinities, topology limits or soft constraints}
+   *
+   * @since 0.2.0
+   */
   public boolean hasRules() {
     return !affinities.isEmpty() || !topology.isEmpty() || !wishes.isEmpty();
   }
@@ -132,6 +137,7 @@ public record Placement(
    *
    * @param service the name of the service that has this placement
    * @param exists a predicate that tests whether a service with a given name exists
+   * @since 0.2.0
    */
   public List<String> unknownServices(String service, Predicate<String> exists) {
     return affinities.stream()
@@ -153,6 +159,7 @@ public record Placement(
    * placement lacks}
    *
    * @param other the placement to compare with
+   * @since 0.2.0
    */
   public boolean demandsMoreThan(Placement other) {
     Set<Affinity> otherRules = new HashSet<>(other.affinities);
@@ -207,6 +214,8 @@ public record Placement(
     /**
      * {@return whether this preference names a node label or engine label, and therefore affects
      * scheduling}
+     *
+     * @since 0.2.0
      */
     public boolean hasEffect() {
       return LABEL.matcher(descriptor).matches();
@@ -225,6 +234,8 @@ public record Placement(
     /**
      * {@return this platform with the names that container images use, such as {@code amd64} for
      * {@code x86_64}}
+     *
+     * @since 0.2.0
      */
     public Platform ofImages() {
       return new Platform(os.toLowerCase(Locale.ROOT), imageArchitecture(architecture));
@@ -232,6 +243,8 @@ public record Placement(
 
     /**
      * {@return the name of the architecture as {@code uname -m} prints it, such as {@code x86_64}}
+     *
+     * @since 0.2.0
      */
     public String machine() {
       String name = imageArchitecture(architecture);
@@ -250,6 +263,7 @@ public record Placement(
      *
      * @param name any common name of the architecture. An unknown name is only converted to lower
      *     case
+     * @since 0.2.0
      */
     public static String imageArchitecture(String name) {
       String lower = name.toLowerCase(Locale.ROOT);

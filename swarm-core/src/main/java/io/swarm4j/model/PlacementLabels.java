@@ -12,6 +12,8 @@ import java.util.function.Function;
 /**
  * Converts between placement rules and service labels, for clients such as the docker CLI that have
  * no other way to express these rules. One label can hold several rules, separated by commas.
+ *
+ * @since 0.2.0
  */
 public final class PlacementLabels {
   /**

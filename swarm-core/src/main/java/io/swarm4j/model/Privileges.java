@@ -48,6 +48,7 @@ public record Privileges(
    * @param capabilitiesDrop the Linux capabilities to drop
    * @param devices the host devices to pass through, each in the form {@code /dev/x[:/dev/y[:rwm]]}
    * @param securityOptions security options in the notation of container engines
+   * @since 0.2.0
    */
   public Privileges {
     capabilitiesAdd = Copies.list(capabilitiesAdd);

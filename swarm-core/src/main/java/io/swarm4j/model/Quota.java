@@ -11,6 +11,7 @@ package io.swarm4j.model;
  * @param nanoCpus the maximum reserved CPU in billionths of a CPU, or 0 for no limit
  * @param memoryBytes the maximum reserved memory in bytes, or 0 for no limit
  * @param ports the maximum number of published ports, or 0 for no limit
+ * @since 0.2.0
  */
 public record Quota(
     String label, String value, int tasks, long nanoCpus, long memoryBytes, int ports) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param ended the time at which the rebalancing finished, or null while it is in progress
  * @param moved the number of tasks that have moved so far
  * @param message the reason why the rebalancing is waiting or stopped early, or an empty string
+ * @since 0.2.0
  */
 public record Rebalancing(Instant since, @Nullable Instant ended, int moved, String message) {
 

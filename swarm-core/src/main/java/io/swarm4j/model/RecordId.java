@@ -10,6 +10,7 @@ import java.security.NoSuchAlgorithmException;
  *
  * @param hi the upper 64 bits
  * @param lo the lower 64 bits
+ * @since 0.3.0
  */
 @SinceLevel(3)
 public record RecordId(long hi, long lo) implements Id {

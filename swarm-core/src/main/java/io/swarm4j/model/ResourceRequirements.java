@@ -23,7 +23,11 @@ public record ResourceRequirements(
     @SinceLevel(3) @Nullable Long swapBytes,
     @SinceLevel(3) @Nullable Integer memorySwappiness) {
 
-  /** The value of {@link #swapBytes()} that lets a task use all of the host's swap space. */
+  /**
+   * The value of {@link #swapBytes()} that lets a task use all of the host's swap space.
+   *
+   * @since 0.3.0
+   */
   public static final long UNLIMITED_SWAP = -1;
 
   /** The default requirements, which have no limits and no reservations. */
@@ -45,6 +49,7 @@ public record ResourceRequirements(
    *     null for the host's setting
    * @throws InvalidSpecException if a value is out of range, or swap space is set without a memory
    *     limit
+   * @since 0.3.0
    */
   public ResourceRequirements {
     Check check = Check.of("ResourceRequirements");
@@ -95,6 +100,7 @@ public record ResourceRequirements(
    *     null for the host's setting
    * @throws InvalidSpecException if a value is out of range, or swap space is set without a memory
    *     limit
+   * @since 0.3.0
    */
   public ResourceRequirements withSwap(
       @Nullable Long swapBytes, @Nullable Integer memorySwappiness) {
@@ -107,6 +113,7 @@ public record ResourceRequirements(
    *
    * @return the limit in bytes, {@link #UNLIMITED_SWAP} if swap space is unlimited, or 0 if {@link
    *     #swapBytes()} is not set
+   * @since 0.3.0
    */
   public long memoryAndSwapBytes() {
     if (swapBytes == null || limits == null) {

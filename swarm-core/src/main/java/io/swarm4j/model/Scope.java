@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param featureLevel the swarm's feature level when the scope was created, or 0 if that level was
  *     below 4. It determines the scope's defaults
  * @param deletesData whether removing the scope also deletes the data of its volumes
+ * @since 0.3.0
  */
 @SinceLevel(3)
 public record Scope(
@@ -66,6 +67,7 @@ public record Scope(
    *     was below 4
    * @param deletesData whether removing the scope also deletes the data of its volumes
    * @throws InvalidSpecException if the name is malformed or could be mistaken for an id
+   * @since 0.4.0
    */
   public Scope {
     meta = Copies.or(meta, Meta.NEW);
@@ -207,6 +209,7 @@ public record Scope(
    * {@return a copy of this scope with the given policy}
    *
    * @param newPolicy the new rules for the scope's services
+   * @since 0.4.0
    */
   public Scope withPolicy(ScopePolicy newPolicy) {
     return new Scope(
@@ -222,7 +225,11 @@ public record Scope(
         deletesData);
   }
 
-  /** {@return a copy of this scope whose removal also deletes the data of its volumes} */
+  /**
+   * {@return a copy of this scope whose removal also deletes the data of its volumes}
+   *
+   * @since 0.4.0
+   */
   public Scope deletingData() {
     return new Scope(
         id, meta, name, quota, generation, removed, certificates, policy, featureLevel, true);

@@ -6,6 +6,7 @@ package io.swarm4j.model;
  *
  * @param hi the upper 64 bits
  * @param lo the lower 64 bits
+ * @since 0.3.0
  */
 @SinceLevel(3)
 public record ScopeId(long hi, long lo) implements Id {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *     scope's tasks may then run a private image that a node has pulled for another scope only
  *     after their own pull has succeeded. The default is true for scopes that were created with
  *     version 0.5.0 or later
+ * @since 0.4.0
  */
 public record ScopePolicy(
     List<String> ports,
@@ -60,6 +61,7 @@ public record ScopePolicy(
    * @param checksImages whether the scope's access to images is checked with their registries, or
    *     null to inherit the setting
    * @throws InvalidSpecException if a port range, image pattern or constraint key is invalid
+   * @since 0.5.0
    */
   public ScopePolicy {
     ports = Copies.list(ports);

@@ -11,6 +11,7 @@ import java.util.OptionalLong;
  *
  * @param limits the maximum amount of each resource. A resource without an entry is unlimited, and
  *     a limit of 0 allows none of it
+ * @since 0.3.0
  */
 public record ScopeQuota(Map<Resource, Long> limits) {
 
@@ -49,6 +50,8 @@ public record ScopeQuota(Map<Resource, Long> limits) {
     /**
      * The number of bytes that managers store for the scope, plus the copies of secrets and configs
      * that nodes hold for its tasks.
+     *
+     * @since 0.4.0
      */
     @SinceLevel(4)
     STORED_BYTES

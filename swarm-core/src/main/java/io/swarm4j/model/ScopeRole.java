@@ -5,6 +5,8 @@ import java.util.Locale;
 /**
  * The permissions of an Engine API client within its scope. Each role includes the permissions of
  * the roles that are declared before it.
+ *
+ * @since 0.3.0
  */
 public enum ScopeRole {
   /**

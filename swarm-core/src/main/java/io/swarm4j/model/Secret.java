@@ -28,6 +28,8 @@ public record Secret(SecretId id, Meta meta, SecretSpec spec, int version)
   /**
    * {@return a copy of this secret whose content is replaced by zeros} The result is for callers
    * that may know that the secret exists, but may not read it.
+   *
+   * @since 0.2.0
    */
   public Secret masked() {
     return withSpec(

@@ -137,6 +137,7 @@ public record Service(
    *     and the names of the variables to unset, or 0 if there is none. Swarm4J 0.1.0 did not store
    *     this information
    * @param repeated whether a client of the Docker Engine API has submitted the current spec again
+   * @since 0.2.0
    */
   public Service(
       ServiceId id,
@@ -193,6 +194,7 @@ public record Service(
    * @param hold the status of the current spec while it waits for jobs, canaries or approval before
    *     replacing tasks, or null if it is not waiting
    * @param canarySlots the numbers of the extra slots that run canary tasks
+   * @since 0.3.0
    */
   public Service(
       ServiceId id,
@@ -257,6 +259,7 @@ public record Service(
    *     there is none or a later release has followed
    * @param declaredReplicas the replica count that the user requested before an autoscaler changed
    *     it, or null if no autoscaler has changed it
+   * @since 0.4.0
    */
   public Service {
     canarySlots = Copies.list(canarySlots);
@@ -291,6 +294,8 @@ public record Service(
   /**
    * {@return a copy of this service without an update status, as if the rollout of its current spec
    * had not started}
+   *
+   * @since 0.2.0
    */
   public Service withoutUpdateStatus() {
     return new Service(
@@ -316,6 +321,8 @@ public record Service(
   /**
    * {@return a copy of this service that no longer waits for jobs, canaries or approval} The copy
    * has no {@link Hold}, so its current spec may replace tasks.
+   *
+   * @since 0.3.0
    */
   public Service withoutHold() {
     return new Service(
@@ -356,6 +363,8 @@ public record Service(
   /**
    * {@return the name of this service prefixed with its scope, such as {@code acme/web}} A service
    * in the default scope has no prefix.
+   *
+   * @since 0.3.0
    */
   public String qualifiedName() {
     return scope().isEmpty() ? name() : scope() + "/" + name();
@@ -391,6 +400,7 @@ public record Service(
    * spec is promoted}
    *
    * @param task a task of this service
+   * @since 0.3.0
    */
   public boolean isCanary(Task task) {
     return isCanary(task.slot());
@@ -400,6 +410,7 @@ public record Service(
    * {@return whether the slot is one of the extra slots that run canary tasks}
    *
    * @param slot a slot of this service
+   * @since 0.3.0
    */
   public boolean isCanary(SlotKey slot) {
     return !canarySlots.isEmpty()
@@ -414,6 +425,7 @@ public record Service(
    * after that wait has ended.
    *
    * @param task a task of this service
+   * @since 0.3.0
    */
   public boolean withholdsTraffic(Task task) {
     return isCanary(task)
@@ -424,6 +436,8 @@ public record Service(
    * {@return this service as it applies to tasks that are not canaries} While a new spec waits for
    * jobs, canaries or approval, the result has the previous, stable spec as its current spec.
    * Otherwise the result is this service. The result is only for reading, and must never be stored.
+   *
+   * @since 0.3.0
    */
   public Service stable() {
     ServiceSpec stable = hold == null ? null : specAt(hold.stableVersion());
@@ -454,6 +468,7 @@ public record Service(
    * other slot, the result is {@link #stable()}.
    *
    * @param slot a slot of this service
+   * @since 0.3.0
    */
   public Service forSlot(SlotKey slot) {
     return hold == null || isCanary(slot) ? this : stable();

@@ -134,6 +134,7 @@ public record ServiceSpec(
    * @param leftOut the JSON paths of the fields that a client of the Docker Engine API omitted
    * @throws InvalidSpecException if the name is invalid, the task is missing, or two settings
    *     contradict each other
+   * @since 0.2.0
    */
   public ServiceSpec {
     labels = Copies.map(labels);
@@ -269,6 +270,7 @@ public record ServiceSpec(
    *
    * @param image the image reference, such as {@code nginx:1.27}
    * @throws InvalidSpecException if the image reference is malformed
+   * @since 0.2.0
    */
   public ServiceSpec withImage(String image) {
     return withContainer(task.container().withImage(image));
@@ -282,6 +284,7 @@ public record ServiceSpec(
    * @param value the value, which may contain {@linkplain Template placeholders}
    * @throws InvalidSpecException if the name is empty, or contains an equals sign or a NUL
    *     character
+   * @since 0.2.0
    */
   public ServiceSpec withEnv(String variable, String value) {
     Map<String, String> env = new LinkedHashMap<>(task.container().env());
@@ -294,6 +297,7 @@ public record ServiceSpec(
    * use the arguments of their image.
    *
    * @param args the arguments that replace the current ones, or none to use those of the image
+   * @since 0.2.0
    */
   public ServiceSpec withArgs(String... args) {
     return withContainer(task.container().withArgs(List.of(args)));
@@ -305,6 +309,7 @@ public record ServiceSpec(
    *
    * @param grace the time that a task has to shut down
    * @throws InvalidSpecException if the duration is negative or longer than 292 years
+   * @since 0.3.0
    */
   public ServiceSpec withStopGrace(Duration grace) {
     return withContainer(task.container().withStopGracePeriod(grace));
@@ -315,6 +320,7 @@ public record ServiceSpec(
    * health check of their image, if it has one.
    *
    * @param check the health check, or {@link HealthCheck#DISABLED} to disable the image's check
+   * @since 0.3.0
    */
   public ServiceSpec withHealthCheck(HealthCheck check) {
     return withContainer(task.container().withHealth(check));
@@ -326,6 +332,7 @@ public record ServiceSpec(
    *
    * @param secret the name of a secret, which must exist when the spec is submitted
    * @throws InvalidSpecException if the name is blank or is not a valid file name
+   * @since 0.3.0
    */
   public ServiceSpec withSecret(String secret) {
     return withSecret(SecretReference.of(secret));
@@ -336,6 +343,7 @@ public record ServiceSpec(
    * the same file path is replaced.
    *
    * @param secret the reference that specifies the secret, its file and its change policy
+   * @since 0.3.0
    */
   public ServiceSpec withSecret(SecretReference secret) {
     ContainerSpec container = task.container();
@@ -353,6 +361,7 @@ public record ServiceSpec(
    * @param target the port on which the tasks listen
    * @throws InvalidSpecException if a port number is out of range, or the service uses DNS
    *     round-robin
+   * @since 0.2.0
    */
   public ServiceSpec withPort(int published, int target) {
     PortSpec added = PortSpec.ingress(published, target);
@@ -373,6 +382,7 @@ public record ServiceSpec(
    *
    * @param network the name or id of a network, which must exist when the spec is submitted
    * @throws InvalidSpecException if the network is null or blank
+   * @since 0.2.0
    */
   public ServiceSpec withNetwork(String network) {
     if (task.networks().stream().anyMatch(known -> known.network().equals(network))) {
@@ -389,6 +399,7 @@ public record ServiceSpec(
    *
    * @param constraint an expression such as {@code node.labels.disk==ssd}
    * @throws InvalidSpecException if the expression is malformed
+   * @since 0.2.0
    */
   public ServiceSpec withConstraint(String constraint) {
     List<Constraint> constraints = new ArrayList<>(task.placement().constraints());
@@ -404,6 +415,7 @@ public record ServiceSpec(
    *     itself
    * @throws InvalidSpecException if the rule contradicts another rule, the mode or the number of
    *     replicas
+   * @since 0.2.0
    */
   public ServiceSpec withAffinity(Affinity affinity) {
     List<Affinity> affinities = new ArrayList<>(task.placement().affinities());
@@ -417,6 +429,7 @@ public record ServiceSpec(
    *
    * @param limit the limit, such as {@code TopologyLimit.skew("node.labels.zone", 1)}
    * @throws InvalidSpecException if the limit contradicts another rule or the mode
+   * @since 0.2.0
    */
   public ServiceSpec withTopology(TopologyLimit limit) {
     List<TopologyLimit> limits = new ArrayList<>(task.placement().topology());
@@ -431,6 +444,7 @@ public record ServiceSpec(
    * @param constraint an expression with an optional weight, such as {@code node.labels.disk==ssd
    *     weight=20}
    * @throws InvalidSpecException if the expression is malformed
+   * @since 0.2.0
    */
   public ServiceSpec withWish(String constraint) {
     List<SoftConstraint> wishes = new ArrayList<>(task.placement().wishes());
@@ -444,6 +458,7 @@ public record ServiceSpec(
    *
    * @param priority the priority, from -1000 to 1000
    * @throws InvalidSpecException if the priority is out of range
+   * @since 0.2.0
    */
   public ServiceSpec withPriority(int priority) {
     return withPlacement(task.placement().withPriority(priority));

@@ -16,6 +16,8 @@ import java.lang.annotation.Target;
  * <p>Writing annotated data in a swarm at a lower level raises the swarm's level, provided that all
  * nodes support the higher level. Otherwise the older form that {@link #instead} names is written,
  * or the request is rejected if there is no older form.
+ *
+ * @since 0.2.0
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.FIELD, ElementType.TYPE, ElementType.RECORD_COMPONENT})

@@ -8,6 +8,7 @@ import java.util.Set;
  *
  * @param constraint the preferred condition
  * @param weight the weight relative to the service's other preferences, from 1 to 100
+ * @since 0.2.0
  */
 public record SoftConstraint(Constraint constraint, int weight) {
 

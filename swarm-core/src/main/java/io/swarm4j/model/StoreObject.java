@@ -20,7 +20,11 @@ public sealed interface StoreObject
   /** {@return the version, timestamps, scope and owner of this object} */
   Meta meta();
 
-  /** {@return the name of this object's scope, or an empty string for the default scope} */
+  /**
+   * {@return the name of this object's scope, or an empty string for the default scope}
+   *
+   * @since 0.3.0
+   */
   default String scope() {
     return meta().scope();
   }

@@ -9,6 +9,7 @@ package io.swarm4j.model;
  * @param kind the name of the record's type
  * @param name the name of the record, which is unique within its scope and kind
  * @param value the value, as encoded by the codec of the record's kind
+ * @since 0.3.0
  */
 @SinceLevel(3)
 public record StoredRecord(RecordId id, Meta meta, String kind, String name, Payload value)

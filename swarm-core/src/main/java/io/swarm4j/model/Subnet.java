@@ -78,6 +78,7 @@ public record Subnet(Ip address, int prefix) {
    * {@return whether this subnet contains all addresses of another subnet}
    *
    * @param other the subnet to test
+   * @since 0.2.0
    */
   public boolean covers(Subnet other) {
     return prefix <= other.prefix && contains(other.address);

@@ -12,6 +12,7 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
  *     be empty
  * @param order whether the previous task is stopped as soon as the new task is prepared, or only
  *     after the new task is running and ready
+ * @since 0.2.0
  */
 public record Takeover(NodeId from, Cause cause, String detail, UpdateOrder order) {
 

@@ -111,6 +111,7 @@ public record Task(
    * @param generation the store revision at which the task was created
    * @param takeover how this task replaces the previous task of its slot, or null if no previous
    *     task was still running
+   * @since 0.2.0
    */
   public Task {
     meta = Copies.or(meta, Meta.NEW);
@@ -166,6 +167,8 @@ public record Task(
    * {@return whether this task is waiting to take over the resources of the task that it replaces}
    * This is the case if both tasks are on the same node, the old task must stop first, and this
    * task has not been told to start yet. Such a task does not count towards the node's load.
+   *
+   * @since 0.2.0
    */
   public boolean waitsForRoom() {
     return takeover != null

@@ -118,6 +118,7 @@ public record TaskStatus(
    * @param since the time at which the task began to stop, which is ignored if it is already
    *     stopping
    * @param why a description of what keeps the task from finishing
+   * @since 0.3.0
    */
   public TaskStatus stopping(Instant since, String why) {
     Instant begin = isStopping() ? at : since;
@@ -127,6 +128,8 @@ public record TaskStatus(
   /**
    * {@return whether the task's program has exited or was killed, but a part of it is still alive}
    * An example is a thread that ignores interrupts. {@link #err()} names the remaining part.
+   *
+   * @since 0.3.0
    */
   public boolean isStopping() {
     return !state.isTerminal() && STOPPING.equals(message);
@@ -145,6 +148,8 @@ public record TaskStatus(
 
   /**
    * {@return whether the task is {@linkplain #isReady() ready} and listens on its declared ports}
+   *
+   * @since 0.3.0
    */
   public boolean isServing() {
     return isReady() && !(reason instanceof Reason.AwaitingHealth);
@@ -196,6 +201,7 @@ public record TaskStatus(
      * @param payloads the versions of the secrets and configs that the task currently has
      * @param result the value that the task's code passed to {@code JvmTask.result}, or null unless
      *     the task has completed with a result
+     * @since 0.3.0
      */
     public ContainerStatus {
       exposedPorts = Copies.list(exposedPorts);
@@ -227,6 +233,7 @@ public record TaskStatus(
      * {@return a copy of this status with the given result}
      *
      * @param answer the result of the task's code, or null for none
+     * @since 0.3.0
      */
     public ContainerStatus withResult(@Nullable Payload answer) {
       return new ContainerStatus(id, pid, exitCode, exposedPorts, address, payloads, answer);
@@ -278,6 +285,7 @@ public record TaskStatus(
      * {@return a copy of this status with the given exit code}
      *
      * @param code the exit code, or null while the container is running
+     * @since 0.2.0
      */
     public ContainerStatus withExitCode(@Nullable Integer code) {
       return new ContainerStatus(id, pid, code, exposedPorts, address, payloads, result);
@@ -288,6 +296,7 @@ public record TaskStatus(
      *
      * @param newAddress the address at which the node reaches the task, or null for the addresses
      *     of the task's network attachments
+     * @since 0.2.0
      */
     public ContainerStatus withAddress(@Nullable Ip newAddress) {
       return new ContainerStatus(id, pid, exitCode, exposedPorts, newAddress, payloads, result);
@@ -297,6 +306,7 @@ public record TaskStatus(
      * {@return a copy of this status whose exposed ports include the given port}
      *
      * @param port a TCP port on which the task listens
+     * @since 0.2.0
      */
     public ContainerStatus withExposedPort(int port) {
       if (exposedPorts.contains(port)) {

@@ -99,6 +99,8 @@ public final class Template {
   /**
    * Limits the total work and output of expanding all templates of one task. Each expansion
    * consumes a part of the budget. This class is not thread-safe.
+   *
+   * @since 0.3.0
    */
   @Internal
   public static final class Budget {
@@ -310,6 +312,7 @@ public final class Template {
    * @return the expanded text
    * @throws InvalidSpecException if the template is malformed, a placeholder is unknown or has no
    *     value, or the budget is exhausted
+   * @since 0.3.0
    */
   public String expand(String component, Values values, Budget budget) {
     try {

@@ -13,6 +13,7 @@ import java.util.Set;
  *     or 0 for no limit. Only groups with a node that may run the service are compared
  * @param maxReplicas the maximum number of tasks in one group, or 0 for no limit
  * @param weight the weight of a preferred limit, from 1 to 100, or 0 for a required limit
+ * @since 0.2.0
  */
 public record TopologyLimit(String attribute, int maxSkew, int maxReplicas, int weight) {
   private static final String SKEW = "skew";

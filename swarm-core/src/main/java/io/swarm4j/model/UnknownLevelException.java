@@ -3,6 +3,8 @@ package io.swarm4j.model;
 /**
  * Thrown when the state of a swarm has a {@link FeatureLevel} that is too high for this version of
  * Swarm4J.
+ *
+ * @since 0.2.0
  */
 public final class UnknownLevelException extends SwarmException {
   private static final long serialVersionUID = 1L;

@@ -72,6 +72,8 @@ public record UpdatePolicy(
   /**
    * The maximum number of canaries. Use this value to run a complete second set of tasks, as in a
    * blue/green deployment.
+   *
+   * @since 0.3.0
    */
   public static final int ALL_CANARIES = 1000;
 
@@ -195,6 +197,7 @@ public record UpdatePolicy(
    *     promoted automatically, or null for manual promotion
    * @param approval whether a release waits for its promotion even if it has no canaries
    * @throws InvalidSpecException if a value is out of range, or a job name is malformed or repeated
+   * @since 0.3.0
    */
   public UpdatePolicy {
     before = Copies.list(before);
@@ -233,6 +236,8 @@ public record UpdatePolicy(
   /**
    * {@return whether a new spec must wait for jobs, canaries or approval before it replaces any
    * task}
+   *
+   * @since 0.3.0
    */
   public boolean holdsReleases() {
     return !before.isEmpty() || canaries > 0 || approval;
@@ -243,6 +248,7 @@ public record UpdatePolicy(
    * size}
    *
    * @param tasks the number of regular tasks of the service
+   * @since 0.3.0
    */
   public int canariesOf(int tasks) {
     return Math.min(canaries, tasks);

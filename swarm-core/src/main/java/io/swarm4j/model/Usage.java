@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param processes the number of processes, or the number of threads for Java code and containers
  * @param openConnections the number of client connections that are currently open
  * @param connections the number of client connections so far
+ * @since 0.3.0
  */
 public record Usage(
     Duration cpu, long memoryBytes, long processes, long openConnections, long connections) {

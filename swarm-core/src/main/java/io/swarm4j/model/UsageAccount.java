@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param task the id of the task, or null in the account of a service or scope
  * @param cpuNanos the CPU time consumed, in nanoseconds
  * @param connections the number of client connections
+ * @since 0.3.0
  */
 @Internal
 @SinceLevel(3)

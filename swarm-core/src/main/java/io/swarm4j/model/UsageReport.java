@@ -18,6 +18,7 @@ import java.util.Map;
  * @param services the usage of each existing service, including all tasks that it has ever had
  * @param tasks the usage of each stored task, whether it is running or finished
  * @param missing the nodes that did not report on tasks that may be running
+ * @since 0.3.0
  */
 public record UsageReport(
     Instant at,

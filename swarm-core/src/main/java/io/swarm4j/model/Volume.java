@@ -4,21 +4,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named local volume, whose data is on one node, called its home.
+ * A named local volume on its home node. The swarm records it when it first places a task that
+ * mounts it, and keeps it until it is released. As in Docker, volumes of the same name on different
+ * nodes are different volumes.
  *
- * <p>The swarm records a volume when it first schedules a task that mounts it, and keeps the record
- * until a user releases the volume. As in Docker, volumes with the same name on different nodes are
- * different volumes. See {@code docs/volumes.md} in the manual.
- *
- * @param id the id of the volume
- * @param meta the version, timestamps and scope of this object
- * @param name the name of the volume, with any placeholders expanded
- * @param home the id of the node that has the data. That node may have been removed since
- * @param hostname the host name of the home node
- * @param claims the slots whose data the volume holds, or an empty list if all of them have moved
- *     to other nodes
- * @param awaited whether the home node was removed from the swarm by a restore or a forced new
- *     cluster. The machine is then expected to rejoin, so tasks that require the data wait for it
+ * @param id its identity
+ * @param meta version and times
+ * @param name its name, with placeholders filled in
+ * @param home the node that has its data; it may have been removed since
+ * @param hostname host name of that node
+ * @param claims the slots whose data it holds; empty if all have moved to other nodes
+ * @param awaited whether a recovery has removed its home from the swarm. That machine is expected
+ *     to join again, so tasks that require the data wait for it
+ * @since 0.3.0
  */
 @SinceLevel(3)
 public record Volume(
@@ -42,8 +40,7 @@ public record Volume(
    * @param hostname the host name of the home node
    * @param claims the slots whose data the volume holds, or an empty list if all of them have moved
    *     to other nodes
-   * @param awaited whether the home node was removed by a restore or a forced new cluster, and is
-   *     expected to rejoin
+   * @since 0.5.0
    */
   public Volume {
     meta = Copies.or(meta, Meta.NEW);

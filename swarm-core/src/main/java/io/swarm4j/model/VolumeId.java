@@ -8,6 +8,7 @@ import java.util.UUID;
  *
  * @param hi the upper 64 bits
  * @param lo the lower 64 bits
+ * @since 0.3.0
  */
 @SinceLevel(3)
 public record VolumeId(long hi, long lo) implements Id {

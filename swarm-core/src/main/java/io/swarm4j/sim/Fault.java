@@ -67,6 +67,8 @@ public final class Fault extends InjectedFault {
   /**
    * Calls {@link InjectedFault#closing()} and returns the result as the deprecated {@code Fault}
    * type.
+   *
+   * @since 0.2.0
    */
   public static Fault closing() {
     return new Fault(InjectedFault.closing());

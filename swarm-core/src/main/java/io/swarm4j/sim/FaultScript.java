@@ -24,13 +24,21 @@ public final class FaultScript {
     this.cluster = cluster;
   }
 
-  /** Begins a fault immediately. The script never ends it. */
+  /**
+   * Begins a fault immediately. The script never ends it.
+   *
+   * @since 0.2.0
+   */
   public FaultScript now(InjectedFault fault) {
     fault.begin(cluster);
     return this;
   }
 
-  /** Schedules a fault to begin after the given delay. The script never ends it. */
+  /**
+   * Schedules a fault to begin after the given delay. The script never ends it.
+   *
+   * @since 0.2.0
+   */
   public FaultScript at(Duration delay, InjectedFault fault) {
     later(delay, () -> fault.begin(cluster));
     return this;
@@ -39,6 +47,8 @@ public final class FaultScript {
   /**
    * Schedules a fault to begin after {@code from} and to end after {@code to}. Both delays are
    * counted from now.
+   *
+   * @since 0.2.0
    */
   public FaultScript during(Duration from, Duration to, InjectedFault fault) {
     later(from, () -> fault.begin(cluster));
@@ -49,6 +59,8 @@ public final class FaultScript {
   /**
    * Schedules a fault to begin once, when the committed state first satisfies a condition. The
    * condition is polled every 50 ms of virtual time.
+   *
+   * @since 0.2.0
    */
   public FaultScript after(Predicate<View> condition, InjectedFault fault) {
     if (condition.test(cluster.view())) {
@@ -62,6 +74,8 @@ public final class FaultScript {
   /**
    * Schedules a fault to begin with the given probability at the end of every {@code period}. This
    * repeats until {@link #cancel()} is called.
+   *
+   * @since 0.2.0
    */
   public FaultScript withProbability(double probability, Duration period, InjectedFault fault) {
     InjectedFault possible = fault.withProbability(probability);

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Machines are named m1, m2, … for managers and w1, w2, … for workers. A fault does nothing if
  * the machine that it names does not exist.
+ *
+ * @since 0.2.0
  */
 public class InjectedFault {
   private final String text;
@@ -69,6 +71,8 @@ public class InjectedFault {
   /**
    * Returns a fault in which a machine shuts down gracefully. Its node stops its tasks and notifies
    * the leader. The machine restarts when the fault ends.
+   *
+   * @since 0.3.0
    */
   public static InjectedFault shutdown(String machine) {
     return onMachine(
@@ -211,6 +215,8 @@ public class InjectedFault {
    * Returns a fault in which a manager's disk completes no writes, while its process and its
    * network keep working. If the other managers can write, a leader with this fault steps down
    * after three election timeouts, but no sooner than after 3 seconds.
+   *
+   * @since 0.4.0
    */
   public static InjectedFault hangingDisk(String machine) {
     return onMachine(

@@ -48,12 +48,18 @@ public final class Plan {
   /**
    * Adds a step that begins a fault at the given time. The fault lasts until the simulation heals
    * all faults after the last step.
+   *
+   * @since 0.2.0
    */
   public Plan at(Duration at, InjectedFault fault) {
     return at(at, fault.toString(), fault::begin);
   }
 
-  /** Adds a step that begins a fault at {@code from} and ends it at {@code to}. */
+  /**
+   * Adds a step that begins a fault at {@code from} and ends it at {@code to}.
+   *
+   * @since 0.2.0
+   */
   public Plan during(Duration from, Duration to, InjectedFault fault) {
     steps.add(new Step(from, fault.toString(), fault::begin, to, fault::end));
     return this;

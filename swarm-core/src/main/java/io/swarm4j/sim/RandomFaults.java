@@ -24,6 +24,7 @@ public final class RandomFaults {
    *
    * @param chance the source of randomness
    * @param machines the names of the machines to choose from, which must not be empty
+   * @since 0.2.0
    */
   public static InjectedFault draw(Chance chance, List<String> machines) {
     String machine = machines.get(chance.nextInt(machines.size()));

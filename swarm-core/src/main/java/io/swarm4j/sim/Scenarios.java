@@ -402,6 +402,8 @@ public final class Scenarios {
   /**
    * Returns a variant of {@link #workloads()} in which services and jobs compete for too few CPUs
    * and host ports.
+   *
+   * @since 0.2.0
    */
   public static Scenario contention() {
     return new Scenario(
@@ -414,6 +416,8 @@ public final class Scenarios {
   /**
    * Returns a scenario in which releases, scaling, rollbacks, drains and removals overlap on a few
    * services.
+   *
+   * @since 0.2.0
    */
   public static Scenario operations() {
     return new Scenario(
@@ -445,7 +449,11 @@ public final class Scenarios {
         (plan, chance) -> new TenantsStory(plan, chance).write());
   }
 
-  /** Returns a scenario in which services with node-local volumes are scaled, removed and moved. */
+  /**
+   * Returns a scenario in which services with node-local volumes are scaled, removed and moved.
+   *
+   * @since 0.3.0
+   */
   public static Scenario volumes() {
     return new Scenario(
         "volumes",
@@ -457,6 +465,8 @@ public final class Scenarios {
   /**
    * Returns a scenario in which tasks move between nodes because of drains, label changes,
    * rebalancing and lost nodes.
+   *
+   * @since 0.2.0
    */
   public static Scenario moves() {
     return new Scenario(
@@ -469,6 +479,8 @@ public final class Scenarios {
   /**
    * Returns a scenario with slow starts, crash loops and halted worker nodes, which can make a
    * service appear converged too early.
+   *
+   * @since 0.3.0
    */
   public static Scenario convergence() {
     return new Scenario(

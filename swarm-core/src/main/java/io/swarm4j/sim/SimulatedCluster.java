@@ -488,6 +488,7 @@ public final class SimulatedCluster implements AutoCloseable {
    * without waiting for a timeout.
    *
    * @throws NotFoundException if there is no such machine
+   * @since 0.3.0
    */
   public void halt(String name) {
     power.halt(machine(name));

@@ -45,18 +45,24 @@ public record SimulatedImage(
    * The name of the environment variable that sets how long after its start a simulated task begins
    * to listen on its declared ports. The value is an ISO 8601 duration such as {@code PT6S}. By
    * default a task listens immediately.
+   *
+   * @since 0.3.0
    */
   public static final String LISTEN_DELAY = "SIMULATED_LISTEN_DELAY";
 
   /**
    * The name of the environment variable that sets how many CPU cores a simulated task keeps busy,
    * such as {@code 0.5}. The default is 0.
+   *
+   * @since 0.3.0
    */
   public static final String CPU = "SIMULATED_CPU";
 
   /**
    * The name of the environment variable that sets how many bytes of memory a simulated task uses.
    * The default is 0.
+   *
+   * @since 0.3.0
    */
   public static final String MEMORY = "SIMULATED_MEMORY";
 

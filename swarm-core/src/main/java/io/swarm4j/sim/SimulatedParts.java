@@ -41,6 +41,7 @@ public interface SimulatedParts {
    * @param newest the leader's current state. The object itself has not changed there since the
    *     follower read it
    * @param written the object that the follower wants to store
+   * @since 0.3.0
    */
   default boolean readmits(State newest, StoreObject written) {
     return false;
@@ -79,6 +80,8 @@ public interface SimulatedParts {
   /**
    * Returns the event loop on which a simulated machine's agent runs. The agent also reads its
    * clocks from that loop. The default implementation returns {@code loop}.
+   *
+   * @since 0.4.0
    */
   default Loop agentLoop(String machine, Loop loop) {
     return loop;
@@ -87,6 +90,8 @@ public interface SimulatedParts {
   /**
    * Returns the message that a machine's agent actually sends in place of {@code message}. By
    * default the message is unchanged.
+   *
+   * @since 0.3.0
    */
   default ToManager message(String machine, ToManager message) {
     return message;
@@ -95,6 +100,8 @@ public interface SimulatedParts {
   /**
    * Returns whether a client that waits for the service would be told that it has converged, given
    * this state and time. The default implementation returns false.
+   *
+   * @since 0.3.0
    */
   default boolean isConverged(View view, Service service, Instant now) {
     return false;

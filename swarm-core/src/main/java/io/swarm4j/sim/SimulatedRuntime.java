@@ -282,6 +282,7 @@ public final class SimulatedRuntime implements Runtime {
    * Does nothing if the task does not exist here.
    *
    * @throws IllegalArgumentException if {@code cores} is negative or NaN
+   * @since 0.3.0
    */
   public void setCpu(TaskId task, double cores) {
     if (!(cores >= 0)) {

@@ -227,6 +227,8 @@ public final class Users {
   /**
    * Starts to rebalance the running tasks across the nodes, unless a rebalancing is already in
    * progress.
+   *
+   * @since 0.2.0
    */
   public static void rebalance(SimulatedCluster cluster) {
     request(

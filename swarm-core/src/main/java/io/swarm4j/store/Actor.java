@@ -8,6 +8,8 @@ import java.util.function.Supplier;
 /**
  * Holds the name of the actor, that is, the user or client on whose behalf the current thread sends
  * requests to the swarm.
+ *
+ * @since 0.2.0
  */
 @Internal
 public final class Actor {

@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param actor the name of the requester, such as the name in a client's certificate
  * @param objects the ids of the objects that the request wrote
+ * @since 0.2.0
  */
 @Internal
 public record Authored(String actor, List<Id> objects) {}

@@ -87,6 +87,7 @@ public final class ChangeFeed implements AutoCloseable {
    * commits are confined to that scope, too.
    *
    * @param id the id of the scope, or null for the default scope
+   * @since 0.3.0
    */
   public ChangeFeed in(@Nullable ScopeId id) {
     return new ChangeFeed(this, id, 0);
@@ -147,6 +148,8 @@ public final class ChangeFeed implements AutoCloseable {
    * Registers a listener for all changes after the given revision. Unlike {@link #watch}, this
    * method does not throw if those changes are no longer retained, but calls {@link Listener#lost}
    * immediately. It suits listeners that reload the state whenever they fall behind.
+   *
+   * @since 0.2.0
    */
   public AutoCloseable follow(long after, Executor executor, Listener listener) {
     if (source != null) {
@@ -164,6 +167,8 @@ public final class ChangeFeed implements AutoCloseable {
    * Creates a feed that merges the commits of several replicas of the same state. Each commit is
    * published once, when the first replica applies it, so the feed continues as long as any replica
    * does. Call this method before the stores are opened.
+   *
+   * @since 0.3.0
    */
   public static ChangeFeed ofNewest(List<Store> replicas) {
     ChangeFeed merged = new ChangeFeed();

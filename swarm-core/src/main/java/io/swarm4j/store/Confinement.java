@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Instances are immutable and can be used on any thread. All scopes share the same tables and
  * are filtered on each read, so confining a state copies nothing.
+ *
+ * @since 0.3.0
  */
 @Internal
 public final class Confinement {

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Prevents writes that some node of the swarm could not read. The feature level is the version of
  * the stored data format. When a write needs a higher level and all nodes support that level, this
  * class raises the swarm's level in the same transaction.
+ *
+ * @since 0.2.0
  */
 @Internal
 public final class FeatureGate {

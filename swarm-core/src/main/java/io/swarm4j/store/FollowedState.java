@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <p>On a manager, the copy is updated with each commit of the local store, and has the same
  * revisions as that store. On a worker, the copy holds the subset of the state that a remote
  * manager sends. Its revisions are then never higher than those of that manager.
+ *
+ * @since 0.2.0
  */
 @Internal
 public final class FollowedState implements AutoCloseable {
@@ -69,6 +71,7 @@ public final class FollowedState implements AutoCloseable {
    * is a manager and the copy mirrors the node's own store.
    *
    * @return whether the objects were used
+   * @since 0.3.0
    */
   public synchronized boolean beginWith(long revision, List<StoreObject> objects) {
     if (source != null || view.revision() != 0) {

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Compacts the change history of large commits on a background loop. This takes work off the
  * manager's loop, which is the bottleneck when thousands of tasks change. The manager's loop
  * compacts any batch that this class has not processed in time, with the same result.
+ *
+ * @since 0.2.0
  */
 @Internal
 public final class HistoryPacker implements Consumer<Commit>, AutoCloseable {

@@ -54,6 +54,8 @@ public interface Log extends AutoCloseable {
    *
    * <p>Returns zero if this log's leader can never be replaced without knowing it. This method does
    * not block.
+   *
+   * @since 0.3.0
    */
   default Duration unconfirmedFor() {
     return Duration.ZERO;

@@ -2,7 +2,11 @@ package io.swarm4j.store;
 
 import java.util.Locale;
 
-/** Thrown when stored data is intact, but has a version that only a newer release can read. */
+/**
+ * Thrown when stored data is intact, but has a version that only a newer release can read.
+ *
+ * @since 0.2.0
+ */
 public final class NewerDataException extends CorruptDataException {
   private static final long serialVersionUID = 1L;
 

@@ -3,7 +3,11 @@ package io.swarm4j.store;
 import io.swarm4j.model.Internal;
 import java.util.List;
 
-/** A log that is replicated among several managers, each of which keeps its own copy. */
+/**
+ * A log that is replicated among several managers, each of which keeps its own copy.
+ *
+ * @since 0.2.0
+ */
 @Internal
 public interface ReplicatedLog extends Log {
 

@@ -10,6 +10,8 @@ import java.util.function.BiPredicate;
  * A factory for the logs of several managers that run in one JVM and store their state on disk. The
  * implementation is found with {@link java.util.ServiceLoader}, and the {@code swarm-raft} artifact
  * provides one.
+ *
+ * @since 0.2.0
  */
 @Internal
 public interface ReplicatedLogs {
@@ -41,6 +43,7 @@ public interface ReplicatedLogs {
    * @param carries decides whether a call from the first manager to the second is delivered; it may
    *     block to delay the call
    * @throws UnsupportedOperationException if the implementation does not support fault injection
+   * @since 0.3.0
    */
   default List<? extends ReplicatedLog> of(
       Path directory, List<String> managers, Time time, BiPredicate<String, String> carries) {

@@ -14,12 +14,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconstructs earlier states of the swarm by undoing one commit at a time, as far back as the
- * stored history reaches. Only tasks, services, nodes and volumes are reverted.
+ * Reconstructs earlier states by undoing one commit at a time, as far back as the stored history
+ * reaches. Only tasks, services, nodes and volumes are reverted.
  *
- * <p>If the view that is passed to the constructor is restricted to one scope, only the changes in
- * that scope are reported. For a tenant's scope, this excludes the changes of nodes and everything
- * that happened before the scope was created. This class is not thread-safe.
+ * <p>If the starting view is confined to a scope, only the changes of that scope are reported. A
+ * named scope sees no changes of nodes, and nothing from before its own creation. This class is not
+ * thread-safe.
+ *
+ * @since 0.2.0
  */
 @Internal
 public final class Rewind {

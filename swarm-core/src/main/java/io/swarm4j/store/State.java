@@ -56,6 +56,7 @@ public interface State {
    * scope.
    *
    * @param scope the name of the scope, or an empty string for the default scope
+   * @since 0.3.0
    */
   default State in(String scope) {
     return this;
@@ -64,24 +65,36 @@ public interface State {
   /**
    * Returns the name of the scope in which names are resolved, or an empty string for the default
    * scope.
+   *
+   * @since 0.3.0
    */
   default String confinedTo() {
     return Scope.DEFAULT;
   }
 
-  /** Returns the scope with the given id, or null if there is none. */
+  /**
+   * Returns the scope with the given id, or null if there is none.
+   *
+   * @since 0.3.0
+   */
   default @Nullable Scope scope(ScopeId id) {
     return null;
   }
 
   /**
    * Returns the scope with the given name, even if it is being removed, or null if there is none.
+   *
+   * @since 0.3.0
    */
   default @Nullable Scope scopeNamed(String name) {
     return null;
   }
 
-  /** Returns all named scopes, including those that are being removed. */
+  /**
+   * Returns all named scopes, including those that are being removed.
+   *
+   * @since 0.3.0
+   */
   default List<Scope> scopes() {
     return List.of();
   }
@@ -107,12 +120,20 @@ public interface State {
   /** Returns the config with the given id, or null if there is none. */
   @Nullable Config config(ConfigId id);
 
-  /** Returns the volume with the given id, or null if there is none. */
+  /**
+   * Returns the volume with the given id, or null if there is none.
+   *
+   * @since 0.3.0
+   */
   default @Nullable Volume volume(VolumeId id) {
     return null;
   }
 
-  /** Returns the record with the given id, or null if there is none. */
+  /**
+   * Returns the record with the given id, or null if there is none.
+   *
+   * @since 0.3.0
+   */
   default @Nullable StoredRecord record(RecordId id) {
     return null;
   }
@@ -120,6 +141,8 @@ public interface State {
   /**
    * Returns the application records of the given kind. Only the records of one scope are included,
    * namely the scope that {@link #confinedTo} returns.
+   *
+   * @since 0.3.0
    */
   default List<StoredRecord> records(String kind) {
     return List.of();
@@ -128,6 +151,8 @@ public interface State {
   /**
    * Returns the number of application records in this state's scope, which {@link #confinedTo}
    * returns. Records of the kinds that the swarm reserves for itself are not counted.
+   *
+   * @since 0.3.0
    */
   default int recordCount() {
     return 0;
@@ -135,6 +160,8 @@ public interface State {
 
   /**
    * Returns the total size in bytes of the values of the records that {@link #recordCount} counts.
+   *
+   * @since 0.3.0
    */
   default long recordBytes() {
     return 0;
@@ -200,6 +227,7 @@ public interface State {
    * Returns the stored resource usage account with the given id, or null if there is none. The
    * stored totals lag behind those that {@code Swarm.usage} reports.
    *
+   * @since 0.3.0
    * @deprecated for internal use by this library only; use {@code Swarm.usage}
    */
   @Deprecated(since = "0.4.0")
@@ -210,6 +238,7 @@ public interface State {
   /**
    * Returns all stored resource usage accounts.
    *
+   * @since 0.3.0
    * @deprecated for internal use by this library only; use {@code Swarm.usage}
    */
   @Deprecated(since = "0.4.0")
@@ -217,7 +246,11 @@ public interface State {
     return List.of();
   }
 
-  /** Returns all volumes. The list is empty if the swarm's feature level is below 3. */
+  /**
+   * Returns all volumes. The list is empty if the swarm's feature level is below 3.
+   *
+   * @since 0.3.0
+   */
   default List<Volume> volumes() {
     return List.of();
   }
@@ -228,6 +261,7 @@ public interface State {
    * service.
    *
    * @param source the volume name that the slot's tasks request; see {@link Volume.Claim#source}
+   * @since 0.3.0
    */
   default List<Volume> volumesClaimed(String source, SlotKey slot) {
     return List.of();
@@ -264,6 +298,8 @@ public interface State {
   /**
    * Returns the stop grace period of a task, which is the longer of the periods in the task's own
    * spec version and in the service's current spec.
+   *
+   * @since 0.2.0
    */
   default Duration stopGraceOf(Task task) {
     Duration own = specOf(task).task().container().effectiveStopGrace();
@@ -307,6 +343,8 @@ public interface State {
   /**
    * Returns the task's display name prefixed with its scope, such as {@code acme/web.4}. Tasks of
    * the default scope have no prefix.
+   *
+   * @since 0.3.0
    */
   default String qualifiedNameOf(Task task) {
     return task.scope().isEmpty() ? nameOf(task) : task.scope() + "/" + nameOf(task);

@@ -69,7 +69,11 @@ public final class Store implements AutoCloseable {
 
     void lost();
 
-    /** Called when a new leadership term begins, whichever manager is the leader. */
+    /**
+     * Called when a new leadership term begins, whichever manager is the leader.
+     *
+     * @since 0.2.0
+     */
     default void termBegan() {}
   }
 
@@ -107,6 +111,8 @@ public final class Store implements AutoCloseable {
   /**
    * Returns the commit and election counters since this manager started. May be called on any
    * thread.
+   *
+   * @since 0.2.0
    */
   public StoreCounts counts() {
     return counts;
@@ -133,6 +139,8 @@ public final class Store implements AutoCloseable {
   /**
    * Returns the time since a majority last confirmed that this manager is the leader. See {@link
    * Log#unconfirmedFor}.
+   *
+   * @since 0.3.0
    */
   public Duration unconfirmedFor() {
     return log.unconfirmedFor();

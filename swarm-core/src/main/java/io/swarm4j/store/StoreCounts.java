@@ -8,6 +8,7 @@ import java.time.Duration;
  * @param commits the number of transactions that the manager has committed as the leader
  * @param commitTime the total time from the start of those transactions until their commit
  * @param elections the number of times that the manager became the leader
+ * @since 0.2.0
  */
 public record StoreCounts(long commits, Duration commitTime, long elections) {
   static final StoreCounts NONE = new StoreCounts(0, Duration.ZERO, 0);

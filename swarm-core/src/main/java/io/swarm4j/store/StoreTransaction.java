@@ -360,7 +360,11 @@ public final class StoreTransaction extends StateReader implements Transaction {
         term, revision, now, puts, deletes, List.copyOf(requests), List.copyOf(authors));
   }
 
-  /** Attributes all writes since the given savepoint to the named user or client. */
+  /**
+   * Attributes all writes since the given savepoint to the named user or client.
+   *
+   * @since 0.2.0
+   */
   public void by(String actor, Savepoint since) {
     Set<Id> written = new LinkedHashSet<>();
     for (Change change : journal.subList(since.journalSize, journal.size())) {
@@ -371,7 +375,11 @@ public final class StoreTransaction extends StateReader implements Transaction {
     }
   }
 
-  /** Records which users or clients requested the writes that another manager has forwarded. */
+  /**
+   * Records which users or clients requested the writes that another manager has forwarded.
+   *
+   * @since 0.2.0
+   */
   public void by(List<Authored> others) {
     authors.addAll(others);
   }
@@ -508,7 +516,11 @@ public final class StoreTransaction extends StateReader implements Transaction {
     return id instanceof ClusterId ? cluster() : super.object(id);
   }
 
-  /** Returns the ids of the objects that name the given record as their owner. */
+  /**
+   * Returns the ids of the objects that name the given record as their owner.
+   *
+   * @since 0.3.0
+   */
   public List<Id> ownedBy(RecordId owner) {
     note(ReadKey.Query.OWNED_BY, "", "", owner);
     return objects.records().ownedBy(owner);
@@ -517,6 +529,8 @@ public final class StoreTransaction extends StateReader implements Transaction {
   /**
    * Returns the ids of all records that other objects name as their owner. An id may refer to a
    * record that has since been deleted.
+   *
+   * @since 0.3.0
    */
   public Iterable<RecordId> owners() {
     return objects.records().owned().keys();

@@ -9,6 +9,8 @@ import java.util.List;
 /**
  * Provides access to the change history that is attached to a state. {@link Rewind} uses the
  * history to reconstruct earlier states.
+ *
+ * @since 0.2.0
  */
 @Internal
 public final class StoredHistory {

@@ -17,6 +17,7 @@ public interface Transaction extends State {
    * objects of other scopes can be neither read nor changed.
    *
    * @param scope the name of the scope, or an empty string for the default scope
+   * @since 0.3.0
    */
   @Override
   default Transaction in(String scope) {

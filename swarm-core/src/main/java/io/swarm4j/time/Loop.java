@@ -42,6 +42,8 @@ public interface Loop extends Executor, AutoCloseable {
    *
    * <p>The default implementation derives the value from {@link #now}, so a loop that wraps another
    * loop should override this method and delegate.
+   *
+   * @since 0.4.0
    */
   default long nanoTime() {
     Instant now = now();

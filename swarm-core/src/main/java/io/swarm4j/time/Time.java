@@ -19,6 +19,8 @@ public interface Time {
   /**
    * Returns the value of the monotonic clock, as described for {@link Loop#nanoTime}. The default
    * implementation derives the value from {@link #now}.
+   *
+   * @since 0.4.0
    */
   default long nanoTime() {
     Instant now = now();
@@ -51,6 +53,7 @@ public interface Time {
    * Threads that they start inherit the group.
    *
    * @throws UnsupportedOperationException if this is virtual time, under which nothing may block
+   * @since 0.3.0
    */
   default ThreadFactory newThreads(String name, ThreadGroup group) {
     ThreadFactory named = newThreads(name);

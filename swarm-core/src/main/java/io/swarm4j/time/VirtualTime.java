@@ -93,6 +93,8 @@ public final class VirtualTime implements Time {
    * Sets the maximum number of tasks that may run without the clock advancing. Beyond that number,
    * the run is assumed to be in an endless loop and fails with an {@link IllegalStateException}.
    * The default is 50 million, which only a swarm of a million tasks approaches.
+   *
+   * @since 0.2.0
    */
   public void limitActivity(int steps) {
     maxStepsPerInstant = steps;

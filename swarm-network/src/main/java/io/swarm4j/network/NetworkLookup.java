@@ -17,7 +17,11 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Network lookups and predicates that the allocator, service discovery and admission share. */
+/**
+ * Network lookups and predicates that the allocator, service discovery and admission share.
+ *
+ * @since 0.2.0
+ */
 public final class NetworkLookup {
   /**
    * The subnet that a new swarm requests for its ingress network, unless the swarm uses loopback
@@ -28,12 +32,16 @@ public final class NetworkLookup {
   /**
    * The service label that, with the value {@code true}, makes a service of the default scope a
    * router. A router may connect to the services of all scopes.
+   *
+   * @since 0.3.0
    */
   public static final String ROUTER_LABEL = "swarm4j.scopes.router";
 
   /**
-   * The name of a tenant's default network in the kernel data plane. A task of the tenant joins
-   * this network if its spec lists no network.
+   * The name of the network that a named scope's tasks join in the kernel data plane if their spec
+   * lists no network.
+   *
+   * @since 0.3.0
    */
   public static final String DEFAULT_OF_SCOPE = "default";
 
@@ -139,6 +147,8 @@ public final class NetworkLookup {
    * Returns whether the service is a router, which may connect to the services of all scopes. A
    * router is a service of the default scope that has the label {@link #ROUTER_LABEL} and is not
    * removed.
+   *
+   * @since 0.3.0
    */
   public static boolean isRouter(Service service) {
     return service.scope().isEmpty()

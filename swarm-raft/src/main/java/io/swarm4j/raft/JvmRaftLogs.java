@@ -15,7 +15,11 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 
-/** Creates the Raft logs of managers that run in one JVM and communicate through direct calls. */
+/**
+ * Creates the Raft logs of managers that run in one JVM and communicate through direct calls.
+ *
+ * @since 0.2.0
+ */
 public final class JvmRaftLogs implements ReplicatedLogs {
 
   /** Creates the factory. This constructor is called by {@link java.util.ServiceLoader}. */

@@ -133,6 +133,7 @@ public final class RaftLog implements ReplicatedLog {
   /**
    * Does nothing.
    *
+   * @since 0.2.0
    * @deprecated {@link #open} loads the required classes, so this call is unnecessary
    */
   @Deprecated(since = "0.3.0")
@@ -141,6 +142,7 @@ public final class RaftLog implements ReplicatedLog {
   /**
    * Does nothing.
    *
+   * @since 0.2.0
    * @deprecated {@link #open} loads the required libraries, so this call is unnecessary
    */
   @Deprecated(since = "0.3.0")
@@ -149,6 +151,7 @@ public final class RaftLog implements ReplicatedLog {
   /**
    * Does nothing.
    *
+   * @since 0.2.0
    * @deprecated a member loads the required classes when it is elected, so this call is unnecessary
    */
   @Deprecated(since = "0.3.0")
@@ -257,6 +260,7 @@ public final class RaftLog implements ReplicatedLog {
    * when the disk responds again. Does not block.
    *
    * @return the description, or an empty optional if the disk is responsive or the log is not open
+   * @since 0.4.0
    */
   public synchronized Optional<String> trouble() {
     return node == null || closed ? Optional.empty() : node.trouble();

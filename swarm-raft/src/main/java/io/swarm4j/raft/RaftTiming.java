@@ -26,6 +26,8 @@ public record RaftTiming(Duration electionAfter, Duration firstElectionAfter) {
   /**
    * The timing for a manager that is the only member of its group, and can therefore hold its first
    * election immediately.
+   *
+   * @since 0.2.0
    */
   public static final RaftTiming ALONE = new RaftTiming(LAN.electionAfter, MIN_DURATION);
 

@@ -32,6 +32,8 @@ import java.util.Set;
  *
  * <p>Tasks with data in a node-local volume are never moved, and neither are tasks of a service
  * that is being rolled out.
+ *
+ * @since 0.2.0
  */
 public final class BalancingMoves {
   /**

@@ -30,7 +30,11 @@ public record Explanation(
     List<Remedy> remedies,
     @Nullable Account account) {
 
-  /** Creates an explanation that covers only placement, and has no {@link #account}. */
+  /**
+   * Creates an explanation that covers only placement, and has no {@link #account}.
+   *
+   * @since 0.2.0
+   */
   public Explanation(
       TaskId task,
       List<Verdict> verdicts,
@@ -59,6 +63,8 @@ public record Explanation(
   /**
    * Returns a copy of this explanation with the given account, which describes the task's desired
    * state, its actual state, and what the swarm is doing about the difference.
+   *
+   * @since 0.2.0
    */
   public Explanation withAccount(Account whole) {
     return new Explanation(task, verdicts, summary, reason, remedies, whole);

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Performs the rebalancing that is recorded in the cluster's state. It moves tasks until no move
  * improves the balance, and stops early if a moved task fails. If automatic rebalancing is enabled,
  * it also starts a rebalancing when a node becomes available.
+ *
+ * @since 0.2.0
  */
 public final class Rebalancer implements Reconciler {
   private final RestartSupervisor restarts;

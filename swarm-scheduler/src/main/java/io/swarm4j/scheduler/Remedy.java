@@ -5,6 +5,7 @@ package io.swarm4j.scheduler;
  *
  * @param subject the kind of object that must be changed
  * @param text a description of the change for users
+ * @since 0.2.0
  */
 public record Remedy(Subject subject, String text) {
 

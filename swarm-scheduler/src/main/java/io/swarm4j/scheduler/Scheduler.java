@@ -80,6 +80,8 @@ public final class Scheduler implements Reconciler {
    * Finds the tasks that must be preempted for a waiting task to fit, as specified by {@link
    * Preemption.Search#find}. Returns an empty list if this manager is not the leader. Must be
    * called on the leader's loop.
+   *
+   * @since 0.2.0
    */
   public List<Task> findVictims(
       Task task, State state, Predicate<List<Task>> mayEnd, Preemption.Priority priority) {

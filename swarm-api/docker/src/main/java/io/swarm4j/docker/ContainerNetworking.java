@@ -36,6 +36,7 @@ public interface ContainerNetworking {
    * the network without further settings.
    *
    * @param network the name of the predefined network, such as {@code host} or {@code bridge}
+   * @since 0.2.0
    */
   default Attachments attachLocally(TaskContext task, String network) {
     return Attachments.on(network);

@@ -671,6 +671,8 @@ public final class DockerRuntime implements Runtime {
     /**
      * Sets the socket that tasks get when they mount the engine's socket. With the default, null,
      * they get the engine's own socket, which does not serve the swarm API.
+     *
+     * @since 0.2.0
      */
     public Builder swarmSocket(@Nullable SwarmSocket inItsPlace) {
       socket = inItsPlace;

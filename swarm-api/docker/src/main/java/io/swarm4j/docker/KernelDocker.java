@@ -41,10 +41,18 @@ import org.jspecify.annotations.Nullable;
  * docs/kernel-networking.md} in the manual.
  */
 public final class KernelDocker implements RuntimeFactory, NodeNetwork {
-  /** The label of the engine's networks that represent the swarm's overlay networks. */
+  /**
+   * The label of the engine's networks that represent the swarm's overlay networks.
+   *
+   * @since 0.2.0
+   */
   public static final String NETWORK_LABEL = "io.swarm4j";
 
-  /** The name prefix of the engine's networks that represent the swarm's overlay networks. */
+  /**
+   * The name prefix of the engine's networks that represent the swarm's overlay networks.
+   *
+   * @since 0.2.0
+   */
   public static final String NETWORK_PREFIX = "swarm4j-";
 
   private final EngineAddress engine;
@@ -64,13 +72,19 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     this.enter = enter;
   }
 
-  /** Returns the name of the engine's network that represents a swarm network. */
+  /**
+   * Returns the name of the engine's network that represents a swarm network.
+   *
+   * @since 0.2.0
+   */
   public static String engineNetwork(NetworkId network) {
     return NETWORK_PREFIX + network;
   }
 
   /**
    * Returns the MAC address of the container that has the given IPv4 address on an overlay network.
+   *
+   * @since 0.2.0
    */
   public static String linkAddress(Ip address) {
     return KernelPlane.linkAddress(address);
@@ -80,6 +94,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
    * Returns a runtime factory for a {@code SwarmNode} whose Docker Engine runs on this machine.
    * Overlay traffic uses the node's own address, and switches to the new address if that changes.
    * For a node of an embedded swarm, use {@link #on(EngineAddress, Ip)}.
+   *
+   * @since 0.3.0
    */
   public static KernelDocker on(EngineAddress engine) {
     return new KernelDocker(engine, null, NetworkNamespace.OWN, () -> {});
@@ -110,6 +126,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
    * Sets a socket that replaces the Docker Engine's socket in tasks that mount it. Unlike the
    * engine's socket, the replacement serves the swarm API. Call this method before the node starts.
    * See {@link DockerRuntime.Builder#swarmSocket}.
+   *
+   * @since 0.2.0
    */
   public KernelDocker swarmSocket(@Nullable SwarmSocket inItsPlace) {
     return options(containers -> containers.swarmSocket(inItsPlace));
@@ -118,6 +136,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   /**
    * Sets when images are pulled from their registry. The default is {@link PullPolicy#MISSING}.
    * Call this method before the node starts.
+   *
+   * @since 0.3.0
    */
   public KernelDocker pull(PullPolicy policy) {
     return options(containers -> containers.pull(policy));
@@ -130,6 +150,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
    *
    * <p>{@link DockerRuntime.Builder#networking} has no effect here, because the kernel data plane
    * replaces it.
+   *
+   * @since 0.3.0
    */
   public KernelDocker options(Consumer<DockerRuntime.Builder> setter) {
     settings.add(Objects.requireNonNull(setter, "setter"));

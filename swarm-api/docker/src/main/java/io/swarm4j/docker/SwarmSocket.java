@@ -28,6 +28,8 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>This class is thread-safe.
+ *
+ * @since 0.2.0
  */
 public final class SwarmSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmSocket.class);

@@ -61,6 +61,7 @@ public final class ComposeException extends InvalidSpecException {
    *
    * @param located the errors that have a position in the file
    * @param more the errors that have no position in the file
+   * @since 0.2.0
    */
   public static ComposeException of(List<ComposeFault> located, List<Fault> more) {
     return new ComposeException(located, more, null, List.of());
@@ -74,6 +75,8 @@ public final class ComposeException extends InvalidSpecException {
    * <p>The {@linkplain #composeFaults errors that have a line and column} are taken from both
    * exceptions, with those of {@code other} last. The errors without a line and column are taken
    * only from {@code other}.
+   *
+   * @since 0.2.0
    */
   public ComposeException with(ComposeException other) {
     List<ComposeFault> all = new ArrayList<>(located);

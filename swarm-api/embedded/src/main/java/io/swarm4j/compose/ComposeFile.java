@@ -61,6 +61,7 @@ public final class ComposeFile {
    * ComposeOptions#directory} is set.
    *
    * @throws ComposeException if the list is empty, or if a file cannot be read or has errors
+   * @since 0.2.0
    */
   public static Stack read(List<Path> files, ComposeOptions options) {
     return read(files, options, StackReader::read);
@@ -75,6 +76,7 @@ public final class ComposeFile {
    * a program on this machine unless you call this method.
    *
    * @throws ComposeException if a file cannot be read or a program definition is invalid
+   * @since 0.3.0
    */
   public static Map<String, Program> programs(List<Path> files, ComposeOptions options) {
     return read(files, options, ProgramReader::read);

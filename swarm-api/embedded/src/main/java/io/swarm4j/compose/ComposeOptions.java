@@ -38,6 +38,8 @@ public final class ComposeOptions {
   /**
    * Selects whether a file is interpreted as {@code docker stack deploy} or as {@code docker
    * compose} would interpret it.
+   *
+   * @since 0.4.0
    */
   public enum Meaning {
     /** Interprets the file as {@code docker stack deploy} does. This is the default. */
@@ -108,7 +110,11 @@ public final class ComposeOptions {
     return Optional.ofNullable(directory);
   }
 
-  /** Returns whether unknown and unsupported keys are errors instead of warnings. */
+  /**
+   * Returns whether unknown and unsupported keys are errors instead of warnings.
+   *
+   * @since 0.2.0
+   */
   public boolean strict() {
     return strict;
   }
@@ -124,6 +130,8 @@ public final class ComposeOptions {
   /**
    * Returns whether the compose file is forbidden to refer to files on this machine. See {@link
    * Builder#selfContained}.
+   *
+   * @since 0.3.0
    */
   public boolean selfContained() {
     return selfContained;
@@ -132,12 +140,18 @@ public final class ComposeOptions {
   /**
    * Returns whether the file is interpreted as a stack file or as a file for {@code docker
    * compose}.
+   *
+   * @since 0.4.0
    */
   public Meaning meaning() {
     return meaning;
   }
 
-  /** Returns the Compose profiles that are enabled explicitly. See {@link Builder#profiles}. */
+  /**
+   * Returns the Compose profiles that are enabled explicitly. See {@link Builder#profiles}.
+   *
+   * @since 0.4.0
+   */
   public Set<String> profiles() {
     return profiles;
   }
@@ -160,7 +174,11 @@ public final class ComposeOptions {
     return excludedServices;
   }
 
-  /** Returns a builder that starts from these options. */
+  /**
+   * Returns a builder that starts from these options.
+   *
+   * @since 0.3.0
+   */
   public Builder toBuilder() {
     Builder builder = new Builder(stackName).environment(environment).strict(strict);
     builder.directory = directory;
@@ -206,6 +224,8 @@ public final class ComposeOptions {
      * Sets whether settings that would be dropped with a warning, such as unknown and unsupported
      * keys, are errors instead. This is useful for checking stack files in tests. The default is
      * false.
+     *
+     * @since 0.2.0
      */
     public Builder strict(boolean refuseUnsupported) {
       strict = refuseUnsupported;
@@ -221,6 +241,8 @@ public final class ComposeOptions {
      * key of secrets and configs, and relative host paths are errors. The only variables are those
      * passed to {@link #environment}. The author of the text can read their values, so do not pass
      * secrets.
+     *
+     * @since 0.3.0
      */
     public Builder selfContained(boolean withoutFiles) {
       selfContained = withoutFiles;
@@ -230,6 +252,8 @@ public final class ComposeOptions {
     /**
      * Sets whether the file is interpreted as a stack file or as a file for {@code docker compose}.
      * The default is {@link Meaning#STACK}.
+     *
+     * @since 0.4.0
      */
     public Builder meaning(Meaning whose) {
       meaning = Objects.requireNonNull(whose, "meaning");
@@ -240,6 +264,8 @@ public final class ComposeOptions {
      * Sets the Compose profiles to enable; {@code *} enables all of them. Profiles apply only to a
      * file that is interpreted as {@code docker compose} does. By default, the profiles in the
      * variable {@code COMPOSE_PROFILES} are enabled.
+     *
+     * @since 0.4.0
      */
     public Builder profiles(Collection<String> enabled) {
       profiles = Set.copyOf(enabled);

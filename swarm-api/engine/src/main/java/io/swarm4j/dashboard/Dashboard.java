@@ -81,6 +81,7 @@ public final class Dashboard implements AutoCloseable {
    *
    * @param swarm the swarm to show
    * @return the new dashboard, which the caller must close
+   * @since 0.2.0
    */
   public static Dashboard withoutOutput(Swarm swarm) {
     return new Dashboard(swarm, false);
@@ -91,6 +92,7 @@ public final class Dashboard implements AutoCloseable {
    * relative, so a path prefix that a reverse proxy has added is preserved.
    *
    * @return a response with status 307
+   * @since 0.2.0
    */
   public static Response fromRoot() {
     return Response.empty(307).withHeader("Location", "dashboard/");
@@ -114,6 +116,7 @@ public final class Dashboard implements AutoCloseable {
    * @return a stage that completes with the response. The status is 405 for any method other than
    *     {@code GET}, 404 for an unknown path or object, 400 for a malformed parameter, and 403 for
    *     task output that this dashboard hides.
+   * @since 0.2.0
    */
   public CompletionStage<Response> answerAsync(Request request) {
     if (!request.method().equals("GET")) {

@@ -19,6 +19,7 @@ import io.swarm4j.model.ScopeRole;
  *     a name also matches a later scope of that name. An empty string means the default scope,
  *     <b>whose administrators are operators of the whole swarm</b>.
  * @param role what the caller may do in the scope
+ * @since 0.3.0
  */
 public record Caller(String name, String scope, ScopeRole role) {
   private static final int MAX_LENGTH = 128;

@@ -151,6 +151,7 @@ public final class EngineApi implements AutoCloseable {
    *
    * @param node the node
    * @return a builder without any listening address
+   * @since 0.4.0
    */
   public static Builder of(SwarmNode node) {
     return new Builder(NodeSeat.of(node));
@@ -225,6 +226,7 @@ public final class EngineApi implements AutoCloseable {
    * @param socket the path of the Unix socket
    * @throws io.swarm4j.model.UnavailableException if the path is too long, its directory is missing
    *     or not writable, a file other than a socket exists there, or another process listens there
+   * @since 0.2.0
    */
   public static void check(Path socket) {
     SocketFile.check(socket);
@@ -361,6 +363,7 @@ public final class EngineApi implements AutoCloseable {
      *
      * @param address the address to listen on, with port 0 for any free port
      * @return this builder
+     * @since 0.3.0
      */
     public Builder tls(InetSocketAddress address) {
       listens.add(
@@ -388,6 +391,7 @@ public final class EngineApi implements AutoCloseable {
      *     request with status 401
      * @return this builder
      * @throws NullPointerException if {@code check} is null
+     * @since 0.3.0
      */
     public Builder tokens(Function<String, Optional<Caller>> check) {
       tokens = Objects.requireNonNull(check, "check");
@@ -405,6 +409,7 @@ public final class EngineApi implements AutoCloseable {
      *     caller, or an empty result to reject the request with status 401
      * @return this builder
      * @throws NullPointerException if {@code check} is null
+     * @since 0.3.0
      */
     public Builder certificates(Function<X509Certificate, Optional<Caller>> check) {
       certificates = Objects.requireNonNull(check, "check");
@@ -486,11 +491,9 @@ public final class EngineApi implements AutoCloseable {
     }
 
     /**
-     * Sets the source of the {@code /metrics} response. By default, {@code /metrics} responds with
-     * status 404.
+     * Writes what {@code /metrics} answers, in the text format of Prometheus.
      *
-     * @param text returns the metrics in the Prometheus text format, and is called for each request
-     * @return this builder
+     * @since 0.2.0
      */
     public Builder metrics(Supplier<String> text) {
       metrics = text;

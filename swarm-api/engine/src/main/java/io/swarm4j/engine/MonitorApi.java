@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>This class is thread-safe. See {@code docs/metrics.md} in the manual.
+ *
+ * @since 0.2.0
  */
 public final class MonitorApi implements AutoCloseable {
   private final HttpServer server;

@@ -55,6 +55,8 @@ public interface NodeSeat {
    * Returns the swarm as far as this node knows it locally, or null if the node is locked or not in
    * a swarm. On a worker node that has no access to the swarm's state, the result shows only that
    * node's own tasks. The default implementation returns {@link #swarm}.
+   *
+   * @since 0.2.0
    */
   default @Nullable Swarm local() {
     return swarm();
@@ -64,6 +66,8 @@ public interface NodeSeat {
    * Returns whether the node is a manager that currently knows of no leader. Such a node answers
    * requests from its own copy of the state, which {@link #local} returns. The default
    * implementation returns false.
+   *
+   * @since 0.2.0
    */
   default boolean isLeaderless() {
     return false;
@@ -72,6 +76,8 @@ public interface NodeSeat {
   /**
    * Returns the manager addresses that the node knows without access to the swarm's state. The
    * default implementation returns an empty list.
+   *
+   * @since 0.2.0
    */
   default List<String> managers() {
     return List.of();
@@ -89,6 +95,8 @@ public interface NodeSeat {
   /**
    * Returns the problems that prevent the node from working in its swarm, such as a missing leader.
    * {@code /readyz} succeeds only if the list is empty, as it is by default.
+   *
+   * @since 0.2.0
    */
   default List<String> troubles() {
     return List.of();
@@ -102,6 +110,7 @@ public interface NodeSeat {
    * @return the key that is required to restore the backup
    * @throws io.swarm4j.model.SwarmException if the node is not a manager, does not support backups,
    *     or cannot write the file
+   * @since 0.2.0
    */
   default String backup(Path file) {
     throw new ApiException(
@@ -113,6 +122,8 @@ public interface NodeSeat {
   /**
    * Returns the reason why the node must be restarted, such as a full disk. {@code /healthz}
    * succeeds only if the reason is empty, as it is by default.
+   *
+   * @since 0.2.0
    */
   default String failure() {
     return "";
@@ -127,6 +138,8 @@ public interface NodeSeat {
   /**
    * Returns the swarm networks that the node knows locally. A manager knows all networks. A worker
    * knows the ingress network and the networks that its tasks are attached to.
+   *
+   * @since 0.2.0
    */
   default List<Network> networks() {
     Swarm joined = swarm();
@@ -157,6 +170,7 @@ public interface NodeSeat {
    * @param guest the container and the networks that it requests
    * @return the id of the placeholder service, and the requested networks that belong to the swarm
    * @throws io.swarm4j.model.PermissionDeniedException if a requested network is not attachable
+   * @since 0.2.0
    * @deprecated This method is intended only for internal use by this library.
    */
   @Deprecated(since = "0.4.0")
@@ -171,6 +185,7 @@ public interface NodeSeat {
    *
    * @param identity the container's name and id, and the placeholder service that holds its
    *     addresses
+   * @since 0.2.0
    * @deprecated This method is intended only for internal use by this library.
    */
   @Deprecated(since = "0.4.0")
@@ -181,6 +196,7 @@ public interface NodeSeat {
    * default implementation does nothing.
    *
    * @param guest the id of the placeholder service that holds the addresses
+   * @since 0.2.0
    */
   default void detach(ServiceId guest) {}
 

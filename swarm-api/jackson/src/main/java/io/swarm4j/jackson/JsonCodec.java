@@ -14,6 +14,8 @@ import io.swarm4j.Records;
  * }</pre>
  *
  * <p>See {@code docs/records.md} in the manual.
+ *
+ * @since 0.3.0
  */
 public final class JsonCodec {
   private JsonCodec() {}

@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * JsonMappingException} that names the field.
  *
  * <p>See {@code docs/artifacts.md} in the manual.
+ *
+ * @since 0.2.0
  */
 public final class SwarmJackson2Module extends Module {
 

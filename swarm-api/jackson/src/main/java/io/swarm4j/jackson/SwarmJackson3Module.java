@@ -44,6 +44,8 @@ import tools.jackson.databind.ser.Serializers;
  * DatabindException} that names the field.
  *
  * <p>See {@code docs/artifacts.md} in the manual.
+ *
+ * @since 0.2.0
  */
 public final class SwarmJackson3Module extends JacksonModule {
 

@@ -111,6 +111,7 @@ public @interface SwarmTest {
    *
    * @return a path relative to the working directory, the name of a class path resource outside a
    *     jar, or an empty string for no stack
+   * @since 0.3.0
    */
   String stack() default "";
 
@@ -119,6 +120,7 @@ public @interface SwarmTest {
    * {@code COMPOSE_PROFILES} are enabled.
    *
    * @return the names of the profiles
+   * @since 0.4.0
    */
   String[] profiles() default {};
 
@@ -217,6 +219,7 @@ public @interface SwarmTest {
    * How long the services of the {@link #stack} may take to converge before the test fails.
    *
    * @return the time limit in seconds, at least 1
+   * @since 0.3.0
    */
   int awaitSeconds() default 120;
 
@@ -225,6 +228,7 @@ public @interface SwarmTest {
    * #stack} defines. A program given here replaces the stack's program for the same image.
    *
    * @return the images
+   * @since 0.3.0
    */
   Image[] images() default {};
 
@@ -247,6 +251,8 @@ public @interface SwarmTest {
    * </pre>
    *
    * <p>See {@code docs/testing.md} in the manual.
+   *
+   * @since 0.3.0
    */
   @Target({})
   @Retention(RetentionPolicy.RUNTIME)

@@ -24,6 +24,8 @@ import java.util.List;
  * is thread-safe.
  *
  * <p>See {@code docs/metrics.md} in the manual for the list of metrics.
+ *
+ * @since 0.2.0
  */
 public final class SwarmMetrics implements MeterBinder, AutoCloseable {
   private final Swarm swarm;

@@ -9,6 +9,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs warm-up steps on a background thread and ignores their failures.
  *
+ * @since 0.2.0
  * @deprecated Nodes no longer use this class. To start faster, use a class data archive of the JDK
  *     instead.
  */

@@ -237,6 +237,7 @@ public final class SwarmNode implements AutoCloseable {
    *
    * @return a stage that fails with {@link UnavailableException} if the node is closed before it
    *     becomes a member
+   * @since 0.3.0
    */
   public CompletionStage<@Nullable Void> whenMember() {
     ThreadFactory threads = time().newThreads("swarm-" + hostname() + "-results");
@@ -782,6 +783,7 @@ public final class SwarmNode implements AutoCloseable {
    *
    * @return the API for this node's local view
    * @throws UnavailableException if this node is not in a swarm
+   * @since 0.2.0
    */
   @SuppressWarnings("deprecation") // Swarm.on is deprecated only for users of the library.
   public Swarm local() {
@@ -794,6 +796,7 @@ public final class SwarmNode implements AutoCloseable {
    *
    * @param guest the container and the networks that it joins
    * @return the reserved addresses
+   * @since 0.2.0
    * @deprecated This method is intended only for other packages of this library.
    */
   @Deprecated(since = "0.4.0")
@@ -806,6 +809,7 @@ public final class SwarmNode implements AutoCloseable {
    * {@link #attach} has reserved addresses.
    *
    * @param identity the identity of the container
+   * @since 0.2.0
    * @deprecated This method is intended only for other packages of this library.
    */
   @Deprecated(since = "0.4.0")
@@ -817,6 +821,7 @@ public final class SwarmNode implements AutoCloseable {
    * Releases the addresses that {@link #attach} has reserved for a standalone container.
    *
    * @param guest the id of the internal service that holds the addresses
+   * @since 0.2.0
    * @deprecated This method is intended only for other packages of this library.
    */
   @Deprecated(since = "0.4.0")
@@ -830,6 +835,8 @@ public final class SwarmNode implements AutoCloseable {
   /**
    * {@return the addresses of the managers that this node knows, each as {@code host:port}, or an
    * empty list if it is not in a swarm}
+   *
+   * @since 0.2.0
    */
   public List<String> managers() {
     MemberNode present = member;
@@ -841,6 +848,7 @@ public final class SwarmNode implements AutoCloseable {
    * leader. This method is suitable for health checks.
    *
    * @return a description of each problem, or an empty list if the node is healthy
+   * @since 0.2.0
    */
   public List<String> troubles() {
     MemberNode present = member;
@@ -865,6 +873,7 @@ public final class SwarmNode implements AutoCloseable {
    *
    * @return the error message, or empty if there has been no such error or this node is not a
    *     manager
+   * @since 0.2.0
    */
   public Optional<String> failure() {
     MemberNode present = member;
@@ -879,6 +888,7 @@ public final class SwarmNode implements AutoCloseable {
    * method also works on a worker.
    *
    * @return the networks, or an empty list if this node is not in a swarm
+   * @since 0.2.0
    */
   public List<Network> networks() {
     MemberNode present = member;
@@ -926,6 +936,7 @@ public final class SwarmNode implements AutoCloseable {
    *
    * @param limit how long to wait for the tasks on this node to stop
    * @throws UnavailableException if this node is not in a swarm, or cannot reach the leader
+   * @since 0.2.0
    */
   public void drain(Duration limit) {
     Check.of("SwarmNode").duration(limit, "limit").orThrow();
@@ -952,6 +963,7 @@ public final class SwarmNode implements AutoCloseable {
    *
    * @param limit the longest grace period for any task, even if its service specifies a longer one
    * @see io.swarm4j.Swarm#close(Duration)
+   * @since 0.2.0
    */
   public void close(Duration limit) {
     Uninterruptibly.run(

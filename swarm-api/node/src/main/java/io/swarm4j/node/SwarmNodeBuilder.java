@@ -119,6 +119,7 @@ public final class SwarmNodeBuilder {
    * @return this builder
    * @throws io.swarm4j.model.InvalidSpecException if the list is empty or has exactly two members,
    *     or if an address is malformed or occurs twice
+   * @since 0.3.0
    */
   public SwarmNodeBuilder members(List<String> addresses) {
     members = MemberLists.of(addresses);
@@ -135,6 +136,7 @@ public final class SwarmNodeBuilder {
    * @param expected the number of members, which must be 1 or at least 3
    * @return this builder
    * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or the number is invalid
+   * @since 0.3.0
    */
   public SwarmNodeBuilder members(String dnsName, int expected) {
     members = MemberLists.named(dnsName, expected);
@@ -154,6 +156,7 @@ public final class SwarmNodeBuilder {
    * @return this builder
    * @throws io.swarm4j.model.InvalidSpecException if a secret is too short or is an unresolved
    *     placeholder, or if there are more than four secrets
+   * @since 0.3.0
    */
   public SwarmNodeBuilder secret(String secret, String... alsoAccepted) {
     Check.of("SwarmNode").present(secret, "secret").orThrow();
@@ -174,6 +177,7 @@ public final class SwarmNodeBuilder {
    * @param id the id of the cluster
    * @return this builder
    * @throws io.swarm4j.model.InvalidSpecException if the id is malformed
+   * @since 0.4.0
    */
   public SwarmNodeBuilder clusterId(String id) {
     Check.of("SwarmNode").present(id, "clusterId").orThrow();
@@ -248,6 +252,7 @@ public final class SwarmNodeBuilder {
    *     connection
    * @return this builder
    * @throws io.swarm4j.model.InvalidSpecException if an address is malformed
+   * @since 0.3.0
    */
   public SwarmNodeBuilder managers(List<String> addresses) {
     managers = addresses.stream().map(each -> HostPort.parse(each).toString()).toList();
@@ -261,6 +266,7 @@ public final class SwarmNodeBuilder {
    * @return the advertised host, without a port
    * @throws io.swarm4j.model.InvalidSpecException if the machine has several addresses and none was
    *     chosen
+   * @since 0.2.0
    */
   public String advertisedHost() {
     NodeSettings told = settings();
@@ -288,6 +294,7 @@ public final class SwarmNodeBuilder {
    * @param port the port to reserve
    * @return this builder
    * @throws io.swarm4j.model.InvalidSpecException if the port is not within 0 to 65535
+   * @since 0.4.0
    */
   public SwarmNodeBuilder reservePort(int port) {
     Check.of("SwarmNode")
@@ -304,6 +311,7 @@ public final class SwarmNodeBuilder {
    *
    * @param factory creates the additional runtime
    * @return this builder
+   * @since 0.3.0
    */
   public SwarmNodeBuilder addRuntime(RuntimeFactory factory) {
     addedRuntimes.add(Objects.requireNonNull(factory, "factory"));
@@ -319,6 +327,7 @@ public final class SwarmNodeBuilder {
    * @return this builder
    * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or is already registered
    *     for another program
+   * @since 0.3.0
    */
   public SwarmNodeBuilder image(String image, Program program) {
     programs.add(image, program);
@@ -332,6 +341,7 @@ public final class SwarmNodeBuilder {
    *
    * @param stack the stack whose images need substitutes; this method does not deploy it
    * @return this builder
+   * @since 0.4.0
    */
   public SwarmNodeBuilder standIns(Stack stack) {
     programs.addStandIns(stack);
@@ -344,6 +354,7 @@ public final class SwarmNodeBuilder {
    *
    * @param workers the workers
    * @return this builder
+   * @since 0.3.0
    */
   public SwarmNodeBuilder declare(Workers workers) {
     return workers.specs().isEmpty() ? this : addRuntime(workers);
@@ -411,6 +422,7 @@ public final class SwarmNodeBuilder {
    * @return this builder
    * @throws io.swarm4j.model.InvalidSpecException if the timeout is not between 100 milliseconds
    *     and one minute
+   * @since 0.3.0
    */
   public SwarmNodeBuilder electionTimeout(Duration timeout) {
     Check.of("SwarmNode")
@@ -443,6 +455,7 @@ public final class SwarmNodeBuilder {
    * @throws io.swarm4j.model.InvalidSpecException if the time is not between 2 seconds and 10
    *     minutes
    * @see ClusterSpec#failover
+   * @since 0.3.0
    */
   public SwarmNodeBuilder failover(@Nullable Duration time) {
     FailoverTiming.check(Check.of("SwarmNode"), time).orThrow();
@@ -525,6 +538,7 @@ public final class SwarmNodeBuilder {
    *
    * @param link the hook, which runs after the hooks that were added before
    * @return this builder
+   * @since 0.3.0
    */
   public SwarmNodeBuilder admission(Admission link) {
     admission.add(Objects.requireNonNull(link, "link"));

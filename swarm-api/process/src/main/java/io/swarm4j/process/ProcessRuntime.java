@@ -303,6 +303,7 @@ public final class ProcessRuntime implements Runtime {
      * Installs an extension that changes how tasks are run. The runtime then offers only the images
      * that are passed to {@link #images}, without {@link ProcessImages#DIRECT}.
      *
+     * @since 0.3.0
      * @deprecated This method is intended only for other Swarm4J modules.
      */
     @Deprecated(since = "0.4.0")

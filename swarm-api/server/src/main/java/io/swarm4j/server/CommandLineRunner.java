@@ -13,6 +13,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /**
  * Runs a picocli command line, and prints errors that the user can fix as plain messages without
  * stack traces or secrets.
+ *
+ * @since 0.2.0
  */
 public final class CommandLineRunner {
   private CommandLineRunner() {}

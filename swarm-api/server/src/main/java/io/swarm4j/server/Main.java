@@ -13,6 +13,8 @@ import picocli.CommandLine.Spec;
 /**
  * The entry point of the {@code swarm4j} program, which is run as {@code bin/swarm4j <command>
  * [args]}.
+ *
+ * @since 0.2.0
  */
 @Command(
     name = "swarm4j",

@@ -40,6 +40,8 @@ import picocli.CommandLine.Spec;
  * <p>{@code --init} is ignored on a node that is already a member, and {@code --join} then only
  * supplies a manager address. The same options can therefore be used for every start, but a
  * mistyped data directory creates a new node.
+ *
+ * @since 0.2.0
  */
 @Command(
     name = "node",

@@ -4,7 +4,11 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The values of the {@code --runtime} option, which selects how a node runs its tasks. */
+/**
+ * The values of the {@code --runtime} option, which selects how a node runs its tasks.
+ *
+ * @since 0.2.0
+ */
 public enum RuntimeKind {
   IN_JVM,
   PROCESS,

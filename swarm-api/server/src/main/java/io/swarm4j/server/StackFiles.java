@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command-line arguments that select the compose files to deploy as one stack. */
+/**
+ * The command-line arguments that select the compose files to deploy as one stack.
+ *
+ * @since 0.2.0
+ */
 public final class StackFiles {
 
   @Parameters(

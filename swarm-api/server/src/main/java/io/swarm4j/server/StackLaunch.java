@@ -22,6 +22,7 @@ import java.util.function.UnaryOperator;
  *
  * @param limit how long to wait for the services to converge
  * @param wording rewrites each line of the outcome before it is printed
+ * @since 0.2.0
  */
 public record StackLaunch(
     Swarm swarm, PrintStream out, Duration limit, UnaryOperator<String> wording) {

@@ -7,7 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** A temporary folder that is deleted with all its content when it is closed. */
+/**
+ * A temporary folder that is deleted with all its content when it is closed.
+ *
+ * @since 0.2.0
+ */
 public record TemporaryFolder(Path path) implements AutoCloseable {
 
   /**

@@ -26,6 +26,7 @@ import java.lang.annotation.Target;
  *
  * @see io.swarm4j.Workers.Builder#scheduled(String, String, java.time.ZoneId,
  *     io.swarm4j.Workers.Code)
+ * @since 0.3.0
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -29,6 +29,7 @@ import java.lang.annotation.Target;
  * arguments from strings, and the result to a string. See {@code docs/workers.md} in the manual.
  *
  * @see io.swarm4j.Workers.Builder#job
+ * @since 0.3.0
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

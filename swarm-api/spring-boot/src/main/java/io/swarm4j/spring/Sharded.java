@@ -28,6 +28,7 @@ import java.lang.annotation.Target;
  * #countString}. See {@code docs/workers.md} in the manual.
  *
  * @see io.swarm4j.Workers.Builder#sharded
+ * @since 0.3.0
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -28,6 +28,7 @@ import java.lang.annotation.Target;
  * throws an exception earlier, it is started again. See {@code docs/workers.md} in the manual.
  *
  * @see io.swarm4j.Workers.Builder#singleton
+ * @since 0.3.0
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

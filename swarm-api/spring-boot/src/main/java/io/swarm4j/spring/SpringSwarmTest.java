@@ -29,6 +29,8 @@ import org.springframework.core.annotation.AliasFor;
  * </pre>
  *
  * <p>See {@code docs/first-steps.md} in the manual.
+ *
+ * @since 0.2.0
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -30,6 +30,8 @@ import org.springframework.util.function.SingletonSupplier;
  *
  * <p>The swarm is closed after the web server has stopped, so that requests in progress can still
  * reach their tasks. See {@code docs/first-steps.md} in the manual.
+ *
+ * @since 0.2.0
  */
 @AutoConfiguration
 @EnableConfigurationProperties(SwarmProperties.class)

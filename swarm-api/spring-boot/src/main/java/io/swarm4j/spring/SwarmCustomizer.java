@@ -18,6 +18,8 @@ import io.swarm4j.Swarm;
  *
  * <p>A customizer has no effect if the application is a member of a cluster. Define a bean of type
  * {@code Consumer<SwarmNodeBuilder>} in that case. See {@code docs/first-steps.md} in the manual.
+ *
+ * @since 0.2.0
  */
 @FunctionalInterface
 public interface SwarmCustomizer {

@@ -14,6 +14,8 @@ import org.springframework.context.annotation.Bean;
 /**
  * Adds a health indicator for the swarm to a Spring Boot 3 application. Set {@code
  * management.health.swarm.enabled} to false to disable the indicator.
+ *
+ * @since 0.2.0
  */
 @AutoConfiguration(after = SwarmAutoConfiguration.class)
 @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")

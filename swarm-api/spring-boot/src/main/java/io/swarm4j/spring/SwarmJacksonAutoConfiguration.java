@@ -9,6 +9,8 @@ import org.springframework.context.annotation.Bean;
 /**
  * Registers the Swarm4J module with the application's Jackson 2 mapper if {@code swarm-jackson} is
  * on the class path. Spring Boot 4 uses Jackson 3, which discovers the module automatically.
+ *
+ * @since 0.2.0
  */
 @AutoConfiguration
 @ConditionalOnClass(

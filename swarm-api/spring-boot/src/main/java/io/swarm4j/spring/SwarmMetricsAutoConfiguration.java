@@ -11,6 +11,8 @@ import org.springframework.context.annotation.Bean;
 /**
  * Adds the swarm's metrics to a Spring Boot application if {@code swarm-micrometer} is on the class
  * path.
+ *
+ * @since 0.2.0
  */
 @AutoConfiguration(after = SwarmAutoConfiguration.class)
 @ConditionalOnClass(name = "io.swarm4j.micrometer.SwarmMetrics")

@@ -17,6 +17,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     the state only in memory
  * @param publishOnLocalhost whether published ports are also opened on 127.0.0.1; the default is
  *     true
+ * @since 0.2.0
  */
 @ConfigurationProperties("swarm4j")
 public record SwarmProperties(

@@ -153,6 +153,7 @@ public interface JvmTask {
    * @param port the port under which other tasks reach the server
    * @return the socket address to bind
    * @throws IOException if no free port can be found
+   * @since 0.2.0
    */
   default InetSocketAddress bindAddress(int port) throws IOException {
     return new InetSocketAddress(address(), port);
@@ -200,6 +201,7 @@ public interface JvmTask {
    * @throws UnknownHostException if the name is unknown on the task's networks
    * @throws java.net.ConnectException if it is known that no task listens on that port
    * @throws IOException if another I/O error occurs
+   * @since 0.2.0
    */
   default InetSocketAddress reach(String host, int port) throws IOException {
     return new InetSocketAddress(resolve(host), port);
@@ -213,6 +215,7 @@ public interface JvmTask {
    * @param port the port on which the other service listens
    * @return the connected socket
    * @throws IOException if the name is unknown or the connection fails
+   * @since 0.2.0
    */
   default Socket connect(String host, int port) throws IOException {
     InetSocketAddress server = reach(host, port);
@@ -324,6 +327,7 @@ public interface JvmTask {
    * @param executor the first executor
    * @param more any further executors
    * @return the first executor
+   * @since 0.3.0
    */
   default <T extends ExecutorService> T own(T executor, ExecutorService... more) {
     own(new OwnedExecutor(executor));
@@ -383,6 +387,7 @@ public interface JvmTask {
    * @throws io.swarm4j.model.InvalidSpecException if the result is too large
    * @throws UnsupportedOperationException if this method is called by an {@code exec} command
    *     instead of the task's own code
+   * @since 0.3.0
    */
   default void result(String result) {
     throw new UnsupportedOperationException(

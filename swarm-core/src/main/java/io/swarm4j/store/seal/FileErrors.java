@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes file system errors in plain words. Many NIO exceptions have only a path as their
  * message, and convey the cause through their class.
+ *
+ * @since 0.2.0
  */
 @Internal
 public final class FileErrors {

@@ -39,6 +39,8 @@ public final class KeyVault {
   /**
    * Returns whether the file has the name of the data key file, or of the file with the key that
    * encrypts the data keys.
+   *
+   * @since 0.2.0
    */
   public static boolean isPartOfOne(Path file) {
     return Set.of(KEYS, KEY_OF_KEYS).contains(file.getFileName().toString());

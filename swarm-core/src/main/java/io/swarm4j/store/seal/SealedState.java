@@ -58,6 +58,8 @@ public final class SealedState {
   /**
    * Returns whether the bytes start with the magic number of a serialized state, in any format
    * version.
+   *
+   * @since 0.2.0
    */
   public static boolean isBegin(byte[] bytes) {
     return bytes.length >= Long.BYTES

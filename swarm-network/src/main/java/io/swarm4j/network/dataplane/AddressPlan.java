@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The block is usually part of the loopback network. All nodes on a machine share that network,
  * even if they run in different processes, so each task and the balancer can bind their addresses
  * directly.
+ *
+ * @since 0.2.0
  */
 public final class AddressPlan implements AutoCloseable {
   /** The number of node addresses for each value of the third octet. */

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
  * @param address the address at which the port should be open
  * @param cause the reason for the failure, usually the operating system's error message
  * @param scope the scope of the service; empty for the default scope
+ * @since 0.2.0
  */
 public record ClosedPort(
     String service, String node, InetSocketAddress address, String cause, String scope) {

@@ -49,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * {@link UserSpacePlane} builds and uses it on the data plane's loop, and it is not thread-safe.
  * Each relevant change builds a complete new plan, which is simpler than an incremental update but
  * takes time proportional to the number of frontends.
+ *
+ * @since 0.2.0
  */
 public final class FrontendPlan {
   private static final String LOCALHOST = "127.0.0.1";

@@ -8,6 +8,7 @@ import java.util.List;
  * @param intended the revision of the state that the data plane was compared with
  * @param applied the revision that the data plane had applied
  * @param differences the differences that were found; empty if the data plane is as desired
+ * @since 0.2.0
  */
 public record Inspection(long intended, long applied, List<Difference> differences) {
 

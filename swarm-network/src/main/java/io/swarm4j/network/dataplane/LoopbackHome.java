@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class must be first in each manager's list of reconcilers. The other reconcilers cache
  * addresses, so the addresses must have moved before they start. This class is thread-safe.
+ *
+ * @since 0.2.0
  */
 public final class LoopbackHome implements Reconciler, AutoCloseable {
   private final Time time;

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param ports the mapping to this machine's ports if all nodes, services and tasks share one IP
  *     address, or null if each has its own addresses
  * @param neighbours the other machines of the swarm
+ * @since 0.2.0
  */
 public record MachineAddresses(
     boolean localhost, Predicate<Ip> held, @Nullable PortMap ports, Neighbours neighbours) {

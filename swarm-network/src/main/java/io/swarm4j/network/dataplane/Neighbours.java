@@ -12,6 +12,7 @@ import java.util.function.Predicate;
  * @param outside the addresses of this machine that other machines use to reach its published ports
  * @param elsewhere tests whether a node runs on another machine. This machine can still connect to
  *     the IP addresses of such a node's tasks, but only over TCP
+ * @since 0.2.0
  */
 public record Neighbours(List<Ip> outside, Predicate<Node> elsewhere) {
 

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
  * @param names the resolver that performs the lookups
  * @param views supplies the current state, from which the gateway addresses are read
  * @param held tests whether an address belongs to this machine
+ * @since 0.2.0
  */
 public record ServedNames(NameResolver names, Supplier<View> views, Predicate<Ip> held)
     implements NameResolver {

@@ -13,6 +13,7 @@ import java.util.List;
  *
  * @param names the resolver that performs the lookups
  * @param ports maps the ports of the resolved addresses to ports of the machine
+ * @since 0.2.0
  */
 public record SharedNames(NameResolver names, PortMap ports) implements NameResolver {
 

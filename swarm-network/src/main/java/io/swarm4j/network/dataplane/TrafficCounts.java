@@ -10,6 +10,7 @@ package io.swarm4j.network.dataplane;
  * @param fromClients the number of bytes that clients have sent
  * @param toClients the number of bytes that tasks have sent
  * @param names the number of DNS queries
+ * @since 0.2.0
  */
 public record TrafficCounts(
     long connections,

@@ -52,6 +52,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Changes that arrive while a configuration is being applied are combined into the next
  * configuration. The plane needs no privileges, but all traffic is copied through this JVM.
+ *
+ * @since 0.2.0
  */
 public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(UserSpacePlane.class);
@@ -143,6 +145,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
    * Starts a data plane that keeps itself up to date from a change feed. If {@code relays} is not
    * null, the load balancer connects to tasks through these relays, which inject network faults.
    *
+   * @since 0.3.0
    * @deprecated only for other parts of this library
    */
   @Deprecated(since = "0.4.0")
@@ -476,6 +479,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
    * called from any thread.
    *
    * @return a stage that completes once the change has been applied
+   * @since 0.3.0
    */
   public CompletionStage<@Nullable Void> setHalted(NodeId node, boolean isHalted) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
@@ -512,6 +516,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
    *
    * @param all true for all tasks, false for only the tasks that have been removed from the load
    *     balancer
+   * @since 0.3.0
    * @deprecated only for other parts of this library
    */
   @Deprecated(since = "0.4.0")

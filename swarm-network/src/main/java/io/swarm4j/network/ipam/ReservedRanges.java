@@ -7,6 +7,8 @@ import java.util.List;
 /**
  * The address ranges that have a special meaning on every machine, such as loopback and multicast.
  * A swarm network cannot use them, because packets to these addresses would not reach its tasks.
+ *
+ * @since 0.2.0
  */
 public final class ReservedRanges {
   private record Reserved(Subnet range, String meaning) {

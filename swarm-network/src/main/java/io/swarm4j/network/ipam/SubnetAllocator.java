@@ -56,6 +56,8 @@ public final class SubnetAllocator {
    * Updates the address ranges that new subnets must avoid because the hosts use them. These ranges
    * are the host subnets that the nodes report, and the IPv4 addresses of the reporting nodes. If
    * no node reports a subnet, the ranges that were passed to the constructor apply.
+   *
+   * @since 0.3.0
    */
   public void avoidHosts(Iterable<Node> nodes) {
     Map<Subnet, String> found = new LinkedHashMap<>();
