@@ -158,14 +158,12 @@ public interface Faults {
   }
 
   /**
-   * Simulates a power failure of a node. The node's tasks disappear, and their peers receive no
-   * response. Closing the fault starts the node again and, if the node can reach the managers,
-   * waits until the node is ready.
+   * Simulates a power failure of a node. The node's tasks are killed, and their peers receive no
+   * response. Ending the fault starts the node again, and waits until the node is ready if it can
+   * reach the managers.
    *
-   * @param node the host name of the node
-   * @return the fault, which powers the node on when it is closed
-   * @throws io.swarm4j.model.InvalidSpecException if the name is that of a service or slot
-   * @throws io.swarm4j.model.ConflictException if the node is not running
+   * @param node the name of the node
+   * @return the fault; closing it starts the node again
    */
   Active powerOff(String node);
 
@@ -213,11 +211,11 @@ public interface Faults {
   List<Event> timeline();
 
   /**
-   * Returns a message for each network fault that has ended without affecting any connection,
-   * oldest first. This usually means that the test has named the wrong nodes or services as the
-   * fault's two sides. The messages are also logged as warnings.
+   * Returns a message for each network fault that has ended without affecting any connection. This
+   * usually means that the test has named the wrong nodes or services as the fault's two sides. The
+   * messages are also logged as warnings.
    *
-   * @return the messages
+   * @return the messages, oldest first
    * @since 0.5.0
    */
   default List<String> warnings() {

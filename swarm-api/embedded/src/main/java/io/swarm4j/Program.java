@@ -119,13 +119,13 @@ public final class Program {
    * derived from a supported one:
    *
    * <pre>{@code
-   * Swarm.builder().image("pgvector/pgvector:pg16", Program.standIn("postgres:16"));
+   * builder.image("pgvector/pgvector:pg16", Program.standIn("postgres:16"));
    * }</pre>
    *
    * <p>If the server is not installed, the tasks fail with a message that says how to install it.
    *
-   * @param image an image that has a stand-in, such as {@code postgres:16}
-   * @return the stand-in's program
+   * @param image the name of a supported image, such as {@code postgres:16}
+   * @return the program that runs in place of the image
    * @throws io.swarm4j.model.NotFoundException if no stand-in on the class path knows the image
    * @since 0.5.0
    */
@@ -143,8 +143,8 @@ public final class Program {
   }
 
   /**
-   * Returns a copy of this program with default arguments, which apply to services that specify no
-   * arguments.
+   * Returns a copy of this program with default arguments, which are used for services that do not
+   * specify their own.
    *
    * @param args the default arguments
    * @return the modified copy
@@ -259,7 +259,7 @@ public final class Program {
    * that its arguments and variables mention. Passing true disables that assumption. A connection
    * that the program has actually opened still causes the rejection.
    *
-   * @param serverOnly true if the program opens no connections
+   * @param serverOnly true if the program never opens a connection
    * @return the modified copy
    * @since 0.5.0
    */
@@ -268,18 +268,19 @@ public final class Program {
   }
 
   /**
-   * Returns this program with a function that adapts it to each service, as the entrypoint of an
-   * image does. The function is called before a task starts, with this program and the variables of
-   * the service. It can change ports, options and commands, and add variables:
+   * Returns a copy of this program with a function that adapts it to each service, as the
+   * entrypoint of an image does. The function is called before a task starts. It can change ports,
+   * options and commands, and add variables:
    *
    * <pre>{@code
-   * Program.command("server").withAdaptation(
+   * server.withAdaptation(
    *     (program, env) -> program.withPorts(Integer.parseInt(env.getOrDefault("PORT", "8080"))));
    * }</pre>
    *
    * <p>The function must be thread-safe. If it throws an exception, the task fails.
    *
-   * @param adaptation the function that returns the program for a service
+   * @param adaptation receives this program and the variables of the service, and returns the
+   *     program to run
    * @return the modified copy
    * @since 0.5.0
    */
@@ -299,7 +300,8 @@ public final class Program {
    * Returns a copy of this program with the signal that asks it to stop. The signal is used for
    * services that do not specify their own. The default is SIGTERM.
    *
-   * @since 0.4.0
+   * @param signal the signal, such as {@code SIGINT}
+   * @return the modified copy
    */
   public Program withStopSignal(String signal) {
     ContainerSpec.of("program").withStopSignal(signal); // This call only validates the signal.

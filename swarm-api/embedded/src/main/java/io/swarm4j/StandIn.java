@@ -44,11 +44,11 @@ public interface StandIn {
   }
 
   /**
-   * Returns the first version number, such as {@code 1.6.18}, that a program prints for {@code
-   * --version}. The result is cached.
+   * Returns the first version number that a program prints for {@code --version}. The result is
+   * cached.
    *
-   * @param program the executable file
-   * @return the version number
+   * @param program the path of the executable
+   * @return the version number, such as {@code 1.6.18}
    * @throws io.swarm4j.model.UnavailableException if the program cannot be run or prints no version
    * @since 0.5.0
    */
@@ -60,9 +60,9 @@ public interface StandIn {
    * Logs, once per JVM, which program stands in for an image. The entry is a warning if the tag
    * names another major version.
    *
-   * @param product the name of the installed product
-   * @param version the installed version
-   * @param repository the repository of the image
+   * @param product the name of the installed program, such as {@code PostgreSQL}
+   * @param version the version of the installed program
+   * @param repository the repository of the image, such as {@code postgres}
    * @param tag the tag of the image
    * @return the logged sentence, such as {@code PostgreSQL 15.8 stands in for postgres:16}, which
    *     the program can print as the first line of a task's log
