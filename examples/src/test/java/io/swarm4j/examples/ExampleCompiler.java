@@ -47,7 +47,7 @@ final class ExampleCompiler {
               "io.swarm4j.jackson.* io.swarm4j.junit.* io.swarm4j.micrometer.* io.swarm4j.model.*",
               "io.swarm4j.node.* io.swarm4j.process.* io.swarm4j.security.* io.swarm4j.sim.*",
               "io.swarm4j.spring.* io.swarm4j.store.View io.swarm4j.stream.* io.swarm4j.time.*",
-              "io.swarm4j.Faults io.swarm4j.model.Fault",
+              "io.swarm4j.scheduler.* io.swarm4j.Faults io.swarm4j.model.Fault",
               "java.io.* java.net.* java.net.http.* java.nio.file.* java.time.* java.util.*",
               "java.util.concurrent.* java.util.concurrent.atomic.* java.util.function.*",
               "org.junit.jupiter.api.Test org.springframework.context.annotation.Bean",
