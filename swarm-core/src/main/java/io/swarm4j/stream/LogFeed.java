@@ -154,7 +154,7 @@ final class LogFeed {
 
   /**
    * Records that a log line has been consumed from the buffer. Once the consumed lines add up to
-   * half of {@link #CREDIT}, the node is allowed to send that many more bytes.
+   * half of the credit, the node is allowed to send that many more bytes.
    */
   void taken(LogLine line) {
     heapBytes.addAndGet(-heapOf(line));

@@ -24,7 +24,7 @@ public interface StateAccess {
   /**
    * Returns the manager whose replica of the state this process reads.
    *
-   * @throws UnavailableException if this node is a worker
+   * @throws io.swarm4j.model.UnavailableException if this node is a worker
    */
   Manager manager();
 
@@ -43,7 +43,7 @@ public interface StateAccess {
    * Returns a state that includes every change that was confirmed before this call. May block until
    * the local replica has caught up.
    *
-   * @throws UnavailableException if the swarm has no leader
+   * @throws io.swarm4j.model.UnavailableException if the swarm has no leader
    */
   default View view() {
     return known();

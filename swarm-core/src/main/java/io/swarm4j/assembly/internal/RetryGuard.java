@@ -64,8 +64,8 @@ public final class RetryGuard {
    * Checks that a request can safely be retried after its receipt was not found in {@code state}. A
    * receipt is the stored record that a request has committed, and old receipts are deleted.
    *
-   * @throws OutcomeUnknownException if the request may have committed and its receipt may have been
-   *     deleted since
+   * @throws io.swarm4j.model.OutcomeUnknownException if the request may have committed and its
+   *     receipt may have been deleted since
    */
   public void requireNotCommitted(State state) {
     if (mayHaveLostReceipt(state)) {

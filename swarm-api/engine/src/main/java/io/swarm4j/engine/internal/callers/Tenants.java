@@ -270,7 +270,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     /**
      * Checks that the scope may open another request or stream.
      *
-     * @throws ApiException 429 if the scope already has {@link #MAX_OPEN} requests and streams open
+     * @throws ApiException 429 if the scope has reached its limit of open requests and streams
      */
     void requireRoom() {
       if (open.get() >= maxOpen) {
