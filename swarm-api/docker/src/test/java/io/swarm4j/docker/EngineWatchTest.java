@@ -73,7 +73,7 @@ class EngineWatchTest {
     }
 
     @Override
-    public void cameIntoReach() {
+    public void becameReachable() {
       if (!failed.getAndSet(true)) {
         throw new IllegalStateException("the containers cannot be listed");
       }

@@ -68,6 +68,6 @@ final class ProcessCommands implements CommandRunner {
     } else if (message.matches("(?s).*error[=:] ?1[12]\\b.*")) {
       return "the host cannot start another process; free memory, or raise the limit on processes";
     }
-    return "install it, and run as root";
+    return "install the program, and run the node as root";
   }
 }
