@@ -32,7 +32,7 @@ import java.util.function.Predicate;
 /**
  * Builds the {@link Assignment} of a task from the state: the task with its spec, networks, secrets
  * and configs. A node receives only the data that it needs to run the task. This class is
- * stateless.
+ * stateless, and {@link AssignmentRouter} calls it on the manager's loop.
  */
 final class AssignmentSource {
   private static final int RUN_KEY_LEVEL = 5;

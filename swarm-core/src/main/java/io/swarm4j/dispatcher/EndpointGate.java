@@ -8,6 +8,10 @@ import java.util.concurrent.CompletionStage;
  * Delays the stop signal of a task until no load balancer sends the task new connections and its
  * open connections have drained. This makes stops slower, but keeps updates from breaking clients'
  * connections.
+ *
+ * <p>The data plane implements this interface, and {@link AssignmentRouter} keeps track of the
+ * delayed stops. The router calls the gate on the manager's loop, so an implementation must not
+ * block.
  */
 @FunctionalInterface
 public interface EndpointGate {

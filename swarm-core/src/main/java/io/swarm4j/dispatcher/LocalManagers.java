@@ -7,7 +7,9 @@ import java.util.function.Consumer;
 
 /**
  * Connects an agent to a dispatcher in the same JVM by direct method calls, without serialization
- * or a network. It has no state or thread of its own.
+ * or a network. This record has no state or thread of its own, and passes each message to the
+ * dispatcher on the sender's thread. It always connects to the same dispatcher, so it does not
+ * follow a change of leader.
  */
 public record LocalManagers(Dispatcher dispatcher) implements Managers {
 

@@ -18,7 +18,8 @@ import io.swarm4j.store.Transaction;
  * <p>A fenced task is a task that must never run at the same time as its replacement. Such a task
  * is orphaned here only if the caller forces it.
  *
- * <p>This class is stateless, and writes only to the caller's transaction.
+ * <p>This class is stateless. It runs on the caller's thread, and writes only to the caller's
+ * transaction.
  */
 public final class Orphans {
   private Orphans() {}

@@ -107,9 +107,8 @@ final class CallsStory extends Story {
     at = at.plusSeconds(1);
     Duration end = at.plusSeconds(chance.withProbability(0.2) ? 200 : 16 + chance.nextInt(12));
     act(at, deaf, any(List.of(Action.CALL, Action.RUN)));
-    plan.during(
-        // Starts the fault just after the request has been sent, so that its response is lost.
-        at.plusNanos(1_000), end, InjectedFault.deafness(deaf));
+    // The fault starts just after the request has been sent, so that the response is lost.
+    plan.during(at.plusNanos(1_000), end, InjectedFault.deafness(deaf));
 
     act(at.plusMillis(10), others.get(0), Action.REMOVE_ORDER);
     for (Action action : List.of(Action.CALL, Action.ADD_LINE, Action.WATCH)) {
@@ -129,6 +128,7 @@ final class CallsStory extends Story {
     at = end;
   }
 
+  /** Adds an episode in which a client cancels a write while its manager is isolated. */
   private void cancelWrite() {
     String cutOff = any(MANAGERS);
     act(at, cutOff, Action.PUT_ORDER);
@@ -168,14 +168,13 @@ final class CallsStory extends Story {
       plan.during(at.plusSeconds(20), at.plusSeconds(21), InjectedFault.kill(name));
     }
     burst(at.plusSeconds(30));
-    at =
-        end.plusSeconds(
-            // Waits, because the swarm accepts a clock that was set back only after several
-            // heartbeats.
-            30);
+    // The scenario waits here, because the swarm accepts a clock that was set back only after
+    // several heartbeats.
+    at = end.plusSeconds(30);
     plan.at(at, "remove the schedule", c -> Users.remove(c, SimulatedCallers.SCHEDULED_JOB));
   }
 
+  /** Adds an episode in which the clients keep working during one randomly chosen fault. */
   private void anyFault() {
     String manager = any(MANAGERS);
     Duration from = at.plusMillis(chance.nextInt(30));
@@ -196,6 +195,7 @@ final class CallsStory extends Story {
     at = end;
   }
 
+  /** Schedules a claim on every manager, and eight random client actions within 40 milliseconds. */
   private void burst(Duration from) {
     MANAGERS.forEach(name -> act(from, name, Action.CLAIM));
     for (int i = 0; i < 8; i++) {
@@ -203,6 +203,7 @@ final class CallsStory extends Story {
     }
   }
 
+  /** Requests a snapshot at the next commit, and schedules a write to cause that commit. */
   private void snapshot(Duration when, String writer) {
     plan.at(when, "the log is cut off at the next commit", SimulatedCluster::snapshotAtNextCommit);
     act(when, writer, Action.PUT_ORDER);
@@ -214,7 +215,8 @@ final class CallsStory extends Story {
         when, action + " " + number + " at " + manager, c -> on(c).act(manager, action, number));
   }
 
-  @SuppressWarnings("ReferenceEquality") // this very swarm
+  /** Returns the client programs of the given swarm, and starts them on first use. */
+  @SuppressWarnings("ReferenceEquality") // A replay uses a new cluster object.
   private Run on(SimulatedCluster cluster) {
     if (run == null || run.cluster != cluster) {
       run = new Run(cluster);

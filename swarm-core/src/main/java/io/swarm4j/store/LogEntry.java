@@ -9,6 +9,10 @@ import java.util.List;
 /**
  * A transaction as it is recorded in the log, with the new value of each changed object.
  *
+ * <p>An entry is not changed after it is created, so the manager's loop and the log's threads can
+ * share it. Because an entry holds whole objects, a replica applies it without running the request
+ * again. In return, a small change to a large object makes a large entry.
+ *
  * @param term the leader's term. Every replica rejects an entry whose term is older than the newest
  *     term that it has seen
  * @param revision the revision of the state after this entry. The entry can be applied only to a

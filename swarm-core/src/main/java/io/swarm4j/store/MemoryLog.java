@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first manager to open its log is the leader until it closes the log. The next manager then
  * takes over.
+ *
+ * <p>The logs of a group share the list of members, the current leader and the term, which one lock
+ * guards. This class is thread-safe. A commit needs no disk or network, but the state does not
+ * survive the process.
  */
 @Internal
 public final class MemoryLog implements Log {

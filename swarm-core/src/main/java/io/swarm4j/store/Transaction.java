@@ -7,8 +7,10 @@ import java.time.Instant;
 /**
  * A set of uncommitted changes on top of the latest state. Reads see the transaction's own writes.
  *
- * <p>A transaction may be used only on the leader's loop, and only during the call to which it was
- * passed.
+ * <p>A transaction holds its writes until they are committed together or discarded. It is not
+ * thread-safe, and may be used only during the call to which it was passed. That call normally runs
+ * on the loop of the leader, or of a follower that forwards the changes to the leader, so it must
+ * not block.
  */
 public interface Transaction extends State {
 

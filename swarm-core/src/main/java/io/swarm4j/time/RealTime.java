@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * randomly seeded generators.
  *
  * <p>Each loop has a dedicated daemon thread, so runs are not reproducible as they are under {@link
- * VirtualTime}. This class is thread-safe.
+ * VirtualTime}. This class is thread-safe. Its only state is the thread group in which it creates
+ * threads, and the caller must close each loop that it creates.
  */
 public final class RealTime implements Time {
   /**

@@ -19,7 +19,12 @@ import org.slf4j.LoggerFactory;
  * that may block. This keeps user code off the event loops.
  *
  * <p>A single thread normally runs all callbacks. If that thread makes no progress while other
- * callbacks are queued, the executor starts another thread.
+ * callbacks are queued, the executor starts another thread. This keeps the number of threads low,
+ * but a callback that blocks delays the next callback by a few milliseconds, and callbacks may then
+ * run concurrently.
+ *
+ * <p>The executor owns its threads and the queue of waiting callbacks, and is thread-safe. Under
+ * virtual time it has no threads, and runs the callbacks on an event loop.
  */
 public final class CallbackExecutor implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);

@@ -18,8 +18,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interface through which the public API accesses the data plane. The default methods behave as
- * if there were no data plane. Implementations are thread-safe.
+ * The interface through which the public API accesses the data plane, which carries the network
+ * traffic of tasks. An implementation owns the data plane or delegates to its owner. The default
+ * methods behave as if there were no data plane. Implementations are thread-safe, because the API
+ * calls them on the threads of its users.
  */
 public interface NetworkAccess extends EndpointGate {
   /** The implementation for a swarm without a data plane. */

@@ -21,7 +21,10 @@ import java.util.concurrent.CompletionStage;
 /**
  * The interface through which the public API accesses nodes: the streams of their tasks, their
  * runtimes and their lifecycle. The default methods suit nodes that run as separate processes.
- * Implementations are thread-safe.
+ *
+ * <p>An implementation owns the nodes of this process or delegates to their owner. The API calls it
+ * on the threads of its users, so it must be thread-safe. The exception is the backend of a
+ * simulation, which only one thread uses.
  */
 public interface NodeAccess {
   /** Returns the means to open streams to tasks on any node, for example for logs and exec. */

@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * The implementations of {@link StateAccess}, {@link NodeAccess} and {@link NetworkAccess} for a
  * {@link Host} that is confined to one scope. An operation that they do not explicitly delegate is
  * unavailable to the scope.
+ *
+ * <p>A scope is the part of the swarm that belongs to one tenant. The implementations are records
+ * without mutable state. They run on the caller's thread, and are as thread-safe as the objects to
+ * which they delegate.
  */
 final class ScopedAccess {
   private ScopedAccess() {}

@@ -17,8 +17,14 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The interface through which the public API reads, writes and watches the swarm's state.
- * Implementations are thread-safe.
+ * The interface through which the public API reads, writes and watches the swarm's state. An
+ * implementation supplies this process's copy of the state, and passes writes to the leader.
+ *
+ * <p>A reader chooses between speed and freshness. {@link #known} never blocks but may lag behind
+ * the leader, whereas {@link #view} includes every confirmed change but may block.
+ *
+ * <p>The API calls an implementation on the threads of its users, so it must be thread-safe. The
+ * exception is the backend of a simulation, which only one thread uses.
  */
 public interface StateAccess {
   /**

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * task statuses in a {@link Report}, and closes the session with {@link Goodbye}. The answers are
  * defined in {@link ToNode}. Nodes of older versions omit newer fields, which then arrive as null
  * or as empty lists.
+ *
+ * <p>Each message is a record that is not changed after it is sent, so it can be passed between
+ * threads.
  */
 public sealed interface ToManager {
 

@@ -52,6 +52,11 @@ import org.jspecify.annotations.Nullable;
  * committed despite the refusal, so each retry first rules that out. If this manager has seen every
  * log entry since that attempt, the retry checks the log. Otherwise it checks the {@linkplain
  * RequestReceipts receipts}. A receipt is a stored record that a request was applied.
+ *
+ * <p>This class owns the requests that are in progress and the writes that each request has sent.
+ * {@link #submit} may be called from any thread, and the requests run on the manager's loop. Only
+ * the changes of a request are sent to the leader, so a request can be any Java function. In
+ * return, a request may run several times.
  */
 public final class Forwarder implements AutoCloseable {
   /** The interval at which a waiting request checks whether the local replica has caught up. */

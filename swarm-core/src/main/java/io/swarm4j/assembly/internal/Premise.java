@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * a single object or of a list of records. The transaction can be committed only if all its reads
  * would still see the same versions.
  *
+ * <p>This record is immutable. It holds only the key and the version of the read, not the data that
+ * was read.
+ *
  * @param version the version of the object that was read, or 0 if the object did not exist; for a
  *     list of records, a hash of their ids and versions
  */

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * The caller and the deadline of one API call. The context is captured on the caller's thread, and
  * is shared by every layer that retries the call's requests.
  *
+ * <p>The context may be used from any thread. Its only mutable state is the future {@code
+ * abandoned}.
+ *
  * @param actor the user on whose behalf the call is made, or an empty string for the application
  *     itself
  * @param abandoned completes when the caller stops waiting; all contexts of one call share it

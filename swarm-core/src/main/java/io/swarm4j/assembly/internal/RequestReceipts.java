@@ -27,6 +27,10 @@ import java.util.function.Supplier;
  * revision whose receipt has been deleted. A request that ran on revision {@code r} commits after
  * {@code r}. So a missing receipt proves that the request has not committed only while the horizon
  * is at most {@code r}; see {@link RetryGuard}. The proof compares revisions and needs no clock.
+ *
+ * <p>This class is stateless. The receipts and the horizon are in the store, and the methods access
+ * them on the caller's thread. Deleting receipts limits the size of the state, but a very late
+ * retry can fail with an {@link OutcomeUnknownException}.
  */
 public final class RequestReceipts {
   /**

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * list. The methods of this record decide the next step of {@link Formation}, such as whether to
  * create a new swarm. They are pure functions, without timers or side effects.
  *
+ * <p>{@link Formation} creates each survey from copies of the latest responses, and uses it on the
+ * formation's loop. A survey does not change afterwards.
+ *
  * @param answers the status of each member that responded, by address, including the local member
  * @param silent the reason why each remaining address did not respond
  * @param required the id of the only swarm that this member may belong to, or an empty string for

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * the state afterwards. The request's own changes are compared separately, through {@link
  * Proposal}.
  *
+ * <p>The record holds an immutable view and the keys of the queries, and does not change after it
+ * is created. It stores no results, so each check runs every query on both states.
+ *
  * @param before the state on which the reviewed execution of the request began
  */
 record VerdictBasis(View before, List<ReadKey> reads) {

@@ -35,8 +35,9 @@ import java.util.function.Predicate;
  * Connects the public API to a simulated swarm. Reads and requests go to the {@link
  * SimulatedCluster}, and watches move to each new leader.
  *
- * <p>The backend owns the cluster and closes it. It is not thread-safe, and may only be used by the
- * thread that drives the simulation.
+ * <p>The backend owns the cluster, the open watches and the loop on which they run. Closing the
+ * backend closes the cluster. This class is not thread-safe, and may only be used by the thread
+ * that drives the simulation.
  */
 public final class SimulatedBackend implements StateAccess, NodeAccess {
   private final SimulatedCluster cluster;

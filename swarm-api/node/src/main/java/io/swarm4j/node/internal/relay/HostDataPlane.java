@@ -344,7 +344,10 @@ public final class HostDataPlane implements AutoCloseable {
         <= 1;
   }
 
-  /** Returns the addresses and TCP ports of the running tasks on other machines. */
+  /**
+   * Returns the addresses and TCP ports of the running tasks on other machines. Only loopback
+   * addresses are returned, and any other address of a task is left out.
+   */
   private Set<Place> remotePorts(View view) {
     Set<Place> places = new HashSet<>();
     for (Node node : view.nodes()) {

@@ -18,8 +18,14 @@ import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 
 /**
  * Owns the two Netty event loop threads that a node's gRPC servers and clients share. Code that
- * runs on these threads must not block. The native epoll transport is used where it is available,
- * because it takes less time per message, and the JDK's NIO transport is used otherwise.
+ * runs on these threads must not block, because it would delay every other connection on the same
+ * thread.
+ *
+ * <p>The native epoll transport is used where it is available, because it takes less time per
+ * message, and the JDK's NIO transport is used otherwise.
+ *
+ * <p>This class is thread-safe. {@link #close} blocks for up to five seconds while the threads
+ * stop.
  */
 public final class GrpcEventLoops implements AutoCloseable {
   static {
