@@ -144,7 +144,10 @@ public final class TaskAddresses {
       return List.of(InetAddress.getByName(host));
     }
     throw new UnknownHostException(
-        host + ": no such name on the networks of task " + context.name());
+        host
+            + ": no such name on the networks of task "
+            + context.name()
+            + "; check the name, and attach both services to the same network");
   }
 
   private static List<Ip> find(TaskContext context, String host) throws UnknownHostException {

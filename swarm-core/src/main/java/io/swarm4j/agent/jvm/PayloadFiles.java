@@ -43,7 +43,9 @@ final class PayloadFiles {
             + " has no "
             + kind.name().toLowerCase(Locale.ROOT)
             + " with target "
-            + target);
+            + target
+            + "; check the target, or add the file to the service with ServiceSpec."
+            + (kind == TaskFile.Kind.SECRET ? "withSecret" : "withConfig"));
   }
 
   synchronized void onChange(Runnable hook) {
