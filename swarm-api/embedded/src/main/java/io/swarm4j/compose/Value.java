@@ -402,7 +402,14 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
             + what
             + ", but found "
             + node.kind()
-            + (isNull() ? "; write a value or remove the key" : ""));
+            + (isNull() ? "; write a value or remove the key" : "")
+            + (!isNull() && path.matches("services\\.[^.]+")
+                ? "; this key is read as the name of a service, so put the service's settings under"
+                    + " it, or indent it further if it is a setting of the service above"
+                : "")
+            + (isMapping() && path.matches(".*\\.(environment|labels)\\[[0-9]+]")
+                ? "; write NAME=value in a list, and quote the item if it contains ': '"
+                : ""));
   }
 
   static String shorten(String text) {

@@ -133,7 +133,9 @@ class YamlReaderTest {
         .containsExactly("c.yml:1:1: services: expected a mapping, but found a list");
     assertThat(faults("services: {web: x, b: {image: [], ports: 80, labels: 1, tty: {}, dns: {}}}"))
         .containsExactly(
-            "c.yml:1:17: services.web: expected a mapping, but found a single value",
+            "c.yml:1:17: services.web: expected a mapping, but found a single value; this key is read"
+                + " as the name of a service, so put the service's settings under it, or indent it"
+                + " further if it is a setting of the service above",
             "c.yml:1:24: services.b.image: expected a single value, but found a list",
             "c.yml:1:42: services.b.ports: expected a list, but found a single value",
             "c.yml:1:54: services.b.labels: expected a mapping, but found a single value",
