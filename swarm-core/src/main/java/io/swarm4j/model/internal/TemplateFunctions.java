@@ -163,6 +163,7 @@ public final class TemplateFunctions {
     return out.toString();
   }
 
+  @SuppressWarnings("OrphanedFormatString") // The message shows a format verb as an example.
   private static String printf(Iterator<Object> arguments) {
     String out =
         VERB.matcher(string(arguments.next()))
