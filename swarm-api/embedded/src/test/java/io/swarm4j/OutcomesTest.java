@@ -41,6 +41,7 @@ class OutcomesTest {
           .workers(2)
           .image("flaky", SimulatedImage.exits(ofSeconds(2), 7))
           .image("broken", SimulatedImage.exits(ofMillis(20), 1))
+          .image("returns", SimulatedImage.exits(ofMillis(20), 0))
           .image("migrate", SimulatedImage.exits(ofSeconds(2), 0))
           .start();
   private final Services services = sim.swarm().services();
@@ -69,6 +70,14 @@ class OutcomesTest {
         .contains("; broken.1 is waiting: it starts in ");
     assertThat(outcome(ServiceSpec.of("fine", "fine"), ofSeconds(12)))
         .hasToString("fine: 1 of 1 running");
+  }
+
+  @Test
+  void aServiceWhoseCodeReturnsAtOnceIsToldToKeepRunning() {
+    assertThat(outcome(ServiceSpec.of("returns", "returns"), ofSeconds(12)))
+        .isInstanceOf(TimedOut.class)
+        .asString()
+        .contains("the previous task exited with code 0", "awaitStop");
   }
 
   @Test

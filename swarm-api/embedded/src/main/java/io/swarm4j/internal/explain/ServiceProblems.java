@@ -101,7 +101,7 @@ public final class ServiceProblems {
     for (Task task : tasks) {
       if (task.isDesiredAlive() && task != failed && !task.state().isTerminal()) {
         if (!task.status().isServing()) {
-          add(task, waits.of(task) + checkOutput(task));
+          add(task, waits.of(task) + checkOutput(task) + earlyExit(tasks, task));
         } else if (!Tally.runs(view, service, task)) {
           add(task, superseded(task));
         } else if (!proven) {
@@ -110,6 +110,21 @@ public final class ServiceProblems {
         }
       }
     }
+  }
+
+  /**
+   * Returns a remark if the task's predecessor exited successfully although the service is no job.
+   * Such an exit is not a failure, so nothing else would explain why the slot keeps restarting.
+   *
+   * @param tasks the tasks of the slot, oldest first
+   */
+  private String earlyExit(List<Task> tasks, Task task) {
+    int index = tasks.indexOf(task);
+    boolean exited = index > 0 && tasks.get(index - 1).state() == TaskState.COMPLETE;
+    return exited && !service.spec().mode().isJob()
+        ? "; the previous task exited with code 0, but the tasks of a service must keep running"
+            + " (Java code can call JvmTask.awaitStop), or the service must be a job"
+        : "";
   }
 
   private String checkOutput(Task task) {
