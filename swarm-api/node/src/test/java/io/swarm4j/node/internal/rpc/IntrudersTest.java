@@ -11,6 +11,7 @@ import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.TaskRequest;
 import io.swarm4j.model.Authority;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
@@ -480,7 +481,11 @@ class IntrudersTest {
                       .call(HostPort.parse(manager.address()), NodeProtocol.RENEW, renewal(), CALL)
                       .toCompletableFuture()
                       .join())
-          .hasMessageContaining("this swarm speaks 4-4, the caller " + spoken);
+          .hasMessageContaining(
+              "this swarm speaks "
+                  + new Versions(FeatureLevel.LATEST, FeatureLevel.LATEST)
+                  + ", the caller "
+                  + spoken);
     }
   }
 
