@@ -119,7 +119,7 @@ public final class Program {
    * derived from a supported one:
    *
    * <pre>{@code
-   * builder.image("pgvector/pgvector:pg16", Program.standIn("postgres:16"));
+   * Swarm.builder().image("pgvector/pgvector:pg16", Program.standIn("postgres:16"));
    * }</pre>
    *
    * <p>If the server is not installed, the tasks fail with a message that says how to install it.
@@ -273,7 +273,7 @@ public final class Program {
    * options and commands, and add variables:
    *
    * <pre>{@code
-   * server.withAdaptation(
+   * Program.jar(Path.of("server.jar")).withAdaptation(
    *     (program, env) -> program.withPorts(Integer.parseInt(env.getOrDefault("PORT", "8080"))));
    * }</pre>
    *

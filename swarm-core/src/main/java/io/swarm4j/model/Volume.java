@@ -40,6 +40,7 @@ public record Volume(
    * @param hostname the host name of the home node
    * @param claims the slots whose data the volume holds, or an empty list if all of them have moved
    *     to other nodes
+   * @param awaited whether a recovery has removed the home node, which is expected to join again
    * @since 0.5.0
    */
   public Volume {
