@@ -131,7 +131,11 @@ class ServiceJsonTest {
   @Feature({"E02", "E05", "E16", "E18", "J09", "M23"})
   void everyFieldComesBack() throws Exception {
     var created = fixture.post("/v1.51/services/create", EVERYTHING);
-    assertThat(created.json().toString()).contains("\"Warnings\":null");
+    assertThat(created.json().get("Warnings"))
+        .as("no field is ignored; the spec only combines start-first with a local volume")
+        .singleElement()
+        .asString()
+        .contains("with the update order start-first", "the volume v");
     assertThat(created.status()).isEqualTo(201);
     JsonNode back = fixture.get("/services/all").json().get("Spec");
     assertThat(back).isEqualTo(ApiFixture.MAPPER.readTree(EVERYTHING));

@@ -13,7 +13,7 @@ class CommandRemedyTest {
       value = {
         "error=24, Too many open files | raise the limit on open files",
         "error=11, Resource temporarily unavailable | limit on processes",
-        "error=2, No such file or directory | install it"
+        "error=2, No such file or directory | install the program"
       })
   void theRemedyFitsTheReasonWhyACommandDidNotStart(String error, String remedy) {
     assertThat(ProcessCommands.remedy(new IOException("Cannot run program \"nft\": " + error)))
