@@ -37,6 +37,11 @@ final class Declared {
       return true;
     }
     String name = field.kind() + " " + field.path();
+    if (name.equals("service UpdateStatus.Message")
+        && ours.startsWith(dockers + ", but for ")
+        && ours.contains("the image was not pulled")) {
+      return true;
+    }
     if (name.startsWith("service UpdateStatus.")) {
       // Tolerates the case that Docker reports an update status and Swarm4J reports none. The
       // comparison would still notice if Swarm4J had failed to replace tasks, because their specs
