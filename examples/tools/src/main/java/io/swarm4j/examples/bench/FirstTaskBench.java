@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class FirstTaskBench {
   private static final Pattern NEEDED =
       Pattern.compile(
-          "swarm-(core|scheduler|network|embedded)|swarm-api.embedded|examples.target.*classes$"
+          "swarm-(core|scheduler|network|embedded)|swarm-api.embedded|tools.target.*classes$"
               + "|netty-|slf4j-api|snakeyaml-engine");
 
   private static final Pattern ANSWER = Pattern.compile(FirstTask.ANSWER + "(\\d+)");
