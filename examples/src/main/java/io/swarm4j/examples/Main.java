@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  bench           Measures the speed of Swarm4J, beside its peers.",
       "  faults          Checks that managers lose no confirmed write under faults.",
-      "  cluster-faults  Checks the guarantees of an application's cluster under faults.",
+      "  cluster-faults  Checks an application's cluster under faults.",
       "  soak            Keeps a swarm busy for a long time, and looks for leaks.",
       "  compare         Compares the answers of a node with those of Docker."
     },
