@@ -72,7 +72,9 @@ class OtherJavaTest {
           output.lines().filter(line -> line.startsWith(TraceHashes.MARK)).toList();
       assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
 
-      assertThat(theirs).isEqualTo(ours);
+      // Compares line by line, so that a failure shows only the runs that differ.
+      assertThat(theirs).hasSameSizeAs(ours);
+      assertThat(theirs).zipSatisfy(ours, (their, our) -> assertThat(their).isEqualTo(our));
     } finally {
       process.destroyForcibly();
     }

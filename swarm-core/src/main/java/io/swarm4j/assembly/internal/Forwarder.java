@@ -23,6 +23,7 @@ import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +31,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -77,7 +77,14 @@ public final class Forwarder implements AutoCloseable {
   private final ReplicaFreshness freshness;
   private final Chance chance; // Confined to the manager's loop.
   private final Set<Attempt<?>> open = new LinkedHashSet<>(); // Confined to the manager's loop.
-  private final Set<CompletableFuture<?>> results = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The results of the requests that are waiting. They are ordered, because {@link #close} fails
+   * them one by one, and a simulation must replay that in the same order.
+   */
+  private final Set<CompletableFuture<?>> results =
+      Collections.synchronizedSet(new LinkedHashSet<>());
+
   private volatile boolean closed;
 
   Forwarder(
@@ -103,7 +110,7 @@ public final class Forwarder implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    results.forEach(Forwarder::end);
+    List.copyOf(results).forEach(Forwarder::end);
   }
 
   private static void end(CompletableFuture<?> result) {

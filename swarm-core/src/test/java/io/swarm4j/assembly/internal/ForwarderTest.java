@@ -105,6 +105,21 @@ class ForwarderTest {
     assertThat(written).isCompletedWithValueMatching(node -> node.id().equals(new NodeId(1, 2)));
   }
 
+  /** A simulation replays exactly only if the callers continue in a fixed order. */
+  @Test
+  void closingFailsTheWaitingRequestsInTheOrderOfTheirSubmission() {
+    List<Integer> failed = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      int number = i;
+      write().whenComplete((node, failure) -> failed.add(number));
+    }
+    time.settle();
+
+    forwarder.close();
+
+    assertThat(failed).hasSize(20).isSorted();
+  }
+
   @Test
   void aWriteHasTheVersionOfItsCommit() {
     CompletableFuture<Node> written = write();
