@@ -234,6 +234,37 @@ class SteppingClocksTest {
     assertThat(isOver(wait, first)).isTrue();
   }
 
+  /**
+   * A follower starts with a wrong clock, and then adopts the time of the other managers. That jump
+   * says nothing about the timestamps that the leader stores afterwards.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "deadline, -1", "deadline, 1", "restart, -1", "restart, 1",
+    "lost node, -1", "lost node, 1", "drain, -1", "drain, 1"
+  })
+  void aNewLeaderKeepsAWaitAlthoughItsClockJumpedWhileItFollowed(String wait, int days) {
+    start(3);
+    String follower = sim.cluster().leaderName().equals("m2") ? "m3" : "m2";
+    sim.cluster().kill(follower);
+    sim.cluster().skewClock(follower, ofDays(days));
+    sim.cluster().powerOn(follower);
+    sim.pass(ofMinutes(1));
+    sim.swarm().nodes().availability("m2", Availability.PAUSE);
+    sim.swarm().nodes().availability("m3", Availability.PAUSE);
+    Task first = beginWait(wait);
+    Instant began = now();
+    while (!follower.equals(sim.cluster().leaderName())) {
+      sim.cluster().deposeLeader();
+      sim.pass(ofSeconds(10));
+    }
+
+    sim.pass(Duration.between(now(), began.plus(ofMinutes(9))));
+    assertThat(isOver(wait, first)).isFalse();
+    sim.pass(ofMinutes(2));
+    assertThat(isOver(wait, first)).isTrue();
+  }
+
   private Task beginWait(String wait) {
     Duration time = ofMinutes(10);
     ServiceSpec web = ServiceSpec.of("web", "web");

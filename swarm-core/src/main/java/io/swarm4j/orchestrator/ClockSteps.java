@@ -99,6 +99,27 @@ final class ClockSteps {
   }
 
   /**
+   * Starts afresh if the wall clock has jumped while this manager was not the leader. Called when
+   * the manager becomes the leader.
+   *
+   * <p>Such a jump is typically the correction of a follower's wrong clock. Other leaders have
+   * stored the timestamps in the meantime, so adjusting them would end their delays early.
+   */
+  void beginTerm() {
+    Instant present = MonotonicTime.now(loop).originOf(loop.now());
+    if (hasJumpedTo(present)) {
+      past.clear();
+      ahead.clear();
+      from = Instant.MIN;
+      origin = present;
+    }
+  }
+
+  private boolean hasJumpedTo(Instant presentOrigin) {
+    return Duration.between(origin, presentOrigin).abs().compareTo(MIN_STEP) >= 0;
+  }
+
+  /**
    * Detects and records a jump of the wall clock. Called in each iteration of the control loop,
    * before any timestamp is taken.
    */
@@ -106,7 +127,7 @@ final class ClockSteps {
     MonotonicTime monotonic = MonotonicTime.now(loop);
     Instant now = loop.now();
     Instant present = monotonic.originOf(now);
-    if (Duration.between(origin, present).abs().compareTo(MIN_STEP) >= 0) {
+    if (hasJumpedTo(present)) {
       past.add(new Period(origin, from, monotonic.since(origin)));
       if (past.size() > MAX_KEPT) {
         past.remove();

@@ -398,6 +398,7 @@ public final class ControlLoop implements AutoCloseable {
     @Override
     public void gained() {
       if (!closed) {
+        steps.beginTerm();
         leading = true;
         suspended = false;
         planTurn();
