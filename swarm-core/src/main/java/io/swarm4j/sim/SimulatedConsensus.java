@@ -161,7 +161,7 @@ final class SimulatedConsensus {
    * successor is elected immediately.
    */
   void left(Voter voter, View state) {
-    voter.storedState = state;
+    voter.store(state);
     voter.log = null;
     if (leader != null && leader.voter == voter) {
       elect();
@@ -180,10 +180,10 @@ final class SimulatedConsensus {
       return;
     }
     SimulatedLog log = voter.log;
-    if (log != null) {
-      voter.storedState = log.isOpen() ? log.replica().state() : voter.storedState;
-      voter.log = null;
+    if (log != null && log.isOpen()) {
+      voter.store(log.replica().state());
     }
+    voter.log = null;
     if (losesState) {
       voter.storedState = View.EMPTY;
       voter.term = 0;

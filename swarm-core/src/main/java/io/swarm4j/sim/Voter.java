@@ -35,6 +35,16 @@ final class Voter {
     this.name = name;
   }
 
+  /**
+   * Keeps the state of a manager that stops. A manager that stops before it has loaded the stored
+   * state still has an empty state in memory, which must not replace the disk's.
+   */
+  void store(View state) {
+    if (state.revision() >= storedState.revision()) {
+      storedState = state;
+    }
+  }
+
   /** Returns whether this voter's manager is running and its disk is not full. */
   boolean isOperational() {
     return log != null && !diskFull;

@@ -77,6 +77,24 @@ class ClusterFormationTest {
   }
 
   @Test
+  void aManagerThatCrashesBeforeItHasLoadedItsStateKeepsItsDisk() {
+    form(3);
+    long revision = cluster.view().revision();
+    SimulatedMachine machine = cluster.machine("m1");
+    cluster.power().off(machine, false);
+    cluster.power().pause(machine);
+    cluster.power().on(machine);
+    cluster.power().off(machine, false);
+    cluster.power().resume(machine);
+
+    cluster.power().on(machine);
+    cluster.pass(ofMinutes(1));
+
+    assertThat(cluster.revisions().get("m1")).isGreaterThanOrEqualTo(revision);
+    awaitWhole();
+  }
+
+  @Test
   void aSwarmThatLosesItsFounderBeforeItIsCompleteIsGivenUpAndFoundedAnew() {
     create(3);
     cluster.machines().forEach(members::start);
