@@ -109,10 +109,13 @@ final class UpdatesKeepTheirPace implements Invariant {
       boolean joins = living(state, task) > living(commit.before(), task);
       return joins && hasOld(state, service, task) ? task : null;
     }
+    // Ignores a task that its node reports as terminated. After a restore, a node reports the tasks
+    // that the update had stopped since the backup, and their slots are refilled at once.
     boolean retired =
         before.isDesiredAlive()
             && before.state() == TaskState.RUNNING
             && !task.isDesiredAlive()
+            && !task.state().isTerminal()
             && Updater.REPLACED.equals(task.status().reason())
             && OutdatedTasks.isOutdated(state, service, task);
     return retired ? underWay(state, service, task.slot()) : null;

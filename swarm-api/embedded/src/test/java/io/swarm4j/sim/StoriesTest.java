@@ -94,7 +94,13 @@ class StoriesTest {
     "cluster, 929, a connection of a lost disk's node reached its successor",
     "tenants, 12710, a task that was being removed completed a rollback",
     "role-changes, 147, a manager was let in after it had been taken out",
-    "role-changes, 754, a manager that was wanted again was left out of the group"
+    "role-changes, 754, a manager that was wanted again was left out of the group",
+    "cluster, 418, a simulated disk lost its state when a paused manager crashed as it started",
+    "fences, 464, a task that had ended before a restore was counted as a step of the update",
+    "fences, 567, a task that had ended before a restore was counted as a step of the update",
+    "fences, 702, a task that had ended before a restore was counted as a step of the update",
+    "fences, 727, a task that had ended before a restore was counted as a step of the update",
+    "releases, 789, a jump of a follower's clock ended a drain early once the follower led"
   })
   @Tag("slow")
   void mistakesOfThePastStayMended(String name, long seed, String mistake) {
