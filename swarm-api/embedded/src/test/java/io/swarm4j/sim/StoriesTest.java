@@ -134,6 +134,19 @@ class StoriesTest {
     }
   }
 
+  /**
+   * In these runs a manager stops while several requests wait. The requests have other identity
+   * hashes in each repetition, which must not change the order in which they fail.
+   */
+  @ParameterizedTest(name = "{0}, seed {1}")
+  @CsvSource({"histories, 2", "transactions, 16", "transactions, 21"})
+  @Tag("slow")
+  void theTraceDoesNotDependOnIdentityHashes(String name, long seed) {
+    Simulation simulation = new Simulation(new SimulatedEngine(), named(name));
+
+    assertThat(Stream.generate(() -> simulation.run(seed).hash()).limit(4).distinct()).hasSize(1);
+  }
+
   private static Scenario shortStory() {
     return new Scenario(
         "short",

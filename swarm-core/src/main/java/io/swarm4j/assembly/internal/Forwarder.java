@@ -20,10 +20,10 @@ import io.swarm4j.store.internal.Provisional;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.time.internal.OpenOperations;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -77,14 +77,7 @@ public final class Forwarder implements AutoCloseable {
   private final ReplicaFreshness freshness;
   private final Chance chance; // Confined to the manager's loop.
   private final Set<Attempt<?>> open = new LinkedHashSet<>(); // Confined to the manager's loop.
-
-  /**
-   * The results of the requests that are waiting. They are ordered, because {@link #close} fails
-   * them one by one, and a simulation must replay that in the same order.
-   */
-  private final Set<CompletableFuture<?>> results =
-      Collections.synchronizedSet(new LinkedHashSet<>());
-
+  private final OpenOperations<CompletableFuture<?>> results = new OpenOperations<>();
   private volatile boolean closed;
 
   Forwarder(
@@ -110,7 +103,7 @@ public final class Forwarder implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    List.copyOf(results).forEach(Forwarder::end);
+    results.forEach(Forwarder::end);
   }
 
   private static void end(CompletableFuture<?> result) {
@@ -200,7 +193,6 @@ public final class Forwarder implements AutoCloseable {
       }
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
     private void ended() {
       results.remove(result);
       manager

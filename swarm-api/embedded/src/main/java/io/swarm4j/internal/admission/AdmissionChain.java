@@ -27,6 +27,7 @@ import io.swarm4j.store.internal.ReadKey;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.OpenOperations;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +86,7 @@ public final class AdmissionChain implements AutoCloseable {
    * One action for each admission review in progress. The action fails that review when the
    * admission chain is closed.
    */
-  private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
+  private final OpenOperations<Runnable> waiting = new OpenOperations<>();
 
   /**
    * The pending results of the writes that followers have forwarded to this leader, by the id of

@@ -19,9 +19,8 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.internal.OpenOperations;
 import java.time.Duration;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,7 @@ public final class TaskAccess implements AutoCloseable {
   private final LogBroker broker;
   private final TaskConsole console;
   private final NodeStreams streams;
-  private final Set<QueuedLogs> readings;
+  private final OpenOperations<QueuedLogs> readings;
   private final ServiceConnections connections;
 
   public TaskAccess(
@@ -53,7 +52,7 @@ public final class TaskAccess implements AutoCloseable {
       AuditTrail audit) {
     this.waiting = waiting;
     this.streams = streams;
-    this.readings = ConcurrentHashMap.newKeySet();
+    this.readings = new OpenOperations<>();
     Time time = waiting.time();
     this.loop = time.newLoop("swarm-" + name + "-streams");
     this.work =

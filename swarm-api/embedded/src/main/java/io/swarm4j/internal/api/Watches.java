@@ -15,11 +15,10 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.OpenOperations;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -45,7 +44,7 @@ public final class Watches {
   private final Waiting waiting;
   private final CallbackExecutor results;
   private final Executor callbacks;
-  private final Set<CompletableFuture<?>> waits;
+  private final OpenOperations<CompletableFuture<?>> waits;
   private final AtomicBoolean closed;
 
   /**
@@ -58,7 +57,7 @@ public final class Watches {
     this.waiting = waiting;
     this.results = access.results();
     this.callbacks = waiting.time() instanceof VirtualTime ? loop : access.callbacks();
-    this.waits = ConcurrentHashMap.newKeySet();
+    this.waits = new OpenOperations<>();
     this.closed = new AtomicBoolean();
   }
 
@@ -200,7 +199,6 @@ public final class Watches {
   }
 
   /** Registers a future to be failed if the swarm is closed before the future completes. */
-  @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
   public void untilClosed(CompletableFuture<?> wait) {
     waits.add(wait);
     Callbacks.whenComplete(wait, (value, failure) -> waits.remove(wait));
