@@ -68,7 +68,7 @@ final class ManagerConnection {
   private final VolumeDeleter deleter;
   private final VolumeInventory volumes;
   private final Loop loop;
-  private final Backoff backoff;
+  private final RegistrationDelays backoff;
   private final Managers managers;
   private final Fencing fencing;
   private final Listener listener;
@@ -103,7 +103,7 @@ final class ManagerConnection {
     this.deleter = new VolumeDeleter(runtime, loop);
     this.volumes = new VolumeInventory(runtime, loop);
     this.loop = loop;
-    this.backoff = new Backoff(chance);
+    this.backoff = new RegistrationDelays(chance);
     this.managers = managers;
     this.fencing = fencing;
     this.listener = listener;

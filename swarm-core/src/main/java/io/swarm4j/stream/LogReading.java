@@ -15,6 +15,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.store.internal.HeapUse;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -330,9 +331,8 @@ final class LogReading implements LogSubscription, HeapUse {
    * broken connection to the node does not necessarily cause a change in the state.
    */
   private void retryLater(LogFeed feed) {
-    Duration wait = MIN_RETRY_DELAY.multipliedBy(1L << Math.min(feed.disconnects() - 1, 5));
     loop.schedule(
-        wait.compareTo(MAX_RETRY_DELAY) < 0 ? wait : MAX_RETRY_DELAY,
+        Backoff.doubled(MIN_RETRY_DELAY, feed.disconnects() - 1, MAX_RETRY_DELAY),
         () -> {
           if (!closed && !feed.isOpen() && !feed.isFinished()) {
             open(feed);

@@ -5,6 +5,7 @@ import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.LogSink;
 import io.swarm4j.docker.LogFrames.Line;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -46,7 +47,11 @@ final class ContainerLogReading implements AutoCloseable {
 
   private LogPosition position = new LogPosition();
   private boolean tailRead;
-  private volatile Duration pause = FIRST_PAUSE;
+  private final Backoff backoff = Backoff.doubling(FIRST_PAUSE, MAX_PAUSE);
+
+  /** Whether a line has arrived since the last reconnect, which resets the backoff. */
+  private volatile boolean progressed;
+
   private @Nullable LogFrames running;
   private Timer next = Timer.NONE;
   private volatile boolean closed;
@@ -102,9 +107,11 @@ final class ContainerLogReading implements AutoCloseable {
   }
 
   private synchronized void resumeLater() {
-    next = runtime.loop().schedule(pause, this::resume);
-    Duration longer = pause.multipliedBy(2);
-    pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
+    if (progressed) {
+      progressed = false;
+      backoff.reset();
+    }
+    next = runtime.loop().schedule(backoff.next(), this::resume);
   }
 
   private LogContainerCmd command(boolean follow) {
@@ -206,7 +213,7 @@ final class ContainerLogReading implements AutoCloseable {
     @Override
     void line(Line line) {
       if (isWanted(line) && position.pass(line.stream(), line.at())) {
-        pause = FIRST_PAUSE;
+        progressed = true;
         deliver(line);
       }
     }

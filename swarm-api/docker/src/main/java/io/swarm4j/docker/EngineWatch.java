@@ -5,6 +5,7 @@ import com.github.dockerjava.api.model.EventType;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Backoff;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.Closeable;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class EngineWatch implements AutoCloseable {
   private final Condition changed = lock.newCondition();
   private @Nullable String outage;
   private @Nullable Events stream;
-  private Duration backoff = FIRST_BACKOFF;
+  private final Backoff backoff = Backoff.doubling(FIRST_BACKOFF, MAX_BACKOFF);
   private Timer next = Timer.NONE;
   private boolean closed;
 
@@ -282,7 +283,7 @@ final class EngineWatch implements AutoCloseable {
   private void resetBackoff() {
     lock.lock();
     try {
-      backoff = FIRST_BACKOFF;
+      backoff.reset();
     } finally {
       lock.unlock();
     }
@@ -304,9 +305,7 @@ final class EngineWatch implements AutoCloseable {
     lock.lock();
     try {
       next.cancel();
-      next = loop.schedule(backoff, () -> work.execute(this::connect));
-      Duration longer = backoff.multipliedBy(2);
-      backoff = longer.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : longer;
+      next = loop.schedule(backoff.next(), () -> work.execute(this::connect));
     } finally {
       lock.unlock();
     }

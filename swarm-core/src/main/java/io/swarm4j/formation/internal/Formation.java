@@ -4,6 +4,7 @@ import io.swarm4j.formation.internal.Standing.Activity;
 import io.swarm4j.formation.internal.Standing.Phase;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,8 +77,8 @@ public final class Formation {
   private volatile Heard lastResponses = new Heard(new TreeMap<>(), new TreeMap<>(), null);
   private List<String> warned = List.of();
   private List<String> reported = List.of();
-  private Duration pause = FIRST_PAUSE;
-  private Duration backoff = FIRST_PAUSE;
+  private final Backoff polling = Backoff.growingByHalf(FIRST_PAUSE, MAX_PAUSE);
+  private final Backoff backoff = Backoff.growingByHalf(FIRST_PAUSE, MAX_BACKOFF);
   private Timer timer = Timer.NONE;
   private @Nullable String failure;
   private boolean resolving;
@@ -250,9 +251,9 @@ public final class Formation {
   }
 
   private void pollSoon() {
-    pause = FIRST_PAUSE;
+    polling.reset();
     timer.cancel();
-    timer = loop.schedule(pause, this::tick);
+    timer = loop.schedule(polling.peek(), this::tick);
   }
 
   private void tick() {
@@ -267,13 +268,7 @@ public final class Formation {
           .addresses()
           .whenComplete((addresses, failed) -> loop.execute(() -> resolved(addresses, failed)));
     }
-    timer = loop.schedule(pause, this::tick);
-    pause = longer(pause, MAX_PAUSE);
-  }
-
-  private static Duration longer(Duration pause, Duration most) {
-    Duration longer = pause.plus(pause.dividedBy(2));
-    return longer.compareTo(most) < 0 ? longer : most;
+    timer = loop.schedule(polling.next(), this::tick);
   }
 
   private void resolved(@Nullable List<String> addresses, @Nullable Throwable failed) {
@@ -317,7 +312,7 @@ public final class Formation {
     // version 0.3.0, a restarting member responds before it knows the id of its swarm.
     boolean early = answer != null && answer.holdsState() && answer.swarm().isEmpty();
     if (answer != null && !answer.equals(peer.answer)) {
-      pause = FIRST_PAUSE;
+      polling.reset();
     }
     peer.asking = false;
     peer.answer = early ? null : answer;
@@ -379,7 +374,7 @@ public final class Formation {
     if (survey.silent().isEmpty() || !conflicts.isEmpty()) {
       warned = conflicts;
     }
-    if (survey.own().activity() == Activity.STOPPED && pause.equals(MAX_PAUSE)) {
+    if (survey.own().activity() == Activity.STOPPED && polling.isAtMaximum()) {
       List<String> obstacles = survey.obstacles();
       obstacles.stream()
           .filter(each -> !reported.contains(each) && !conflicts.contains(each))
@@ -412,7 +407,7 @@ public final class Formation {
     failure = failed == null ? null : reason(failed);
     lastResponses = new Heard(lastResponses.answers(), lastResponses.silent(), failure);
     if (failure == null) {
-      backoff = FIRST_PAUSE;
+      backoff.reset();
       restartPolling();
       return;
     }
@@ -420,14 +415,13 @@ public final class Formation {
       member.delayed(failure);
     }
     backingOff = true;
-    loop.schedule(backoff, this::restartPolling);
-    backoff = longer(backoff, MAX_BACKOFF);
+    loop.schedule(backoff.next(), this::restartPolling);
   }
 
   private void restartPolling() {
     backingOff = false;
     pollRequested = true;
-    pause = FIRST_PAUSE;
+    polling.reset();
     timer.cancel();
     tick();
   }

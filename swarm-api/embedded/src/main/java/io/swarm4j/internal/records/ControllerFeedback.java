@@ -1,5 +1,6 @@
 package io.swarm4j.internal.records;
 
+import io.swarm4j.time.internal.Backoff;
 import java.time.Duration;
 
 /**
@@ -68,8 +69,7 @@ final class ControllerFeedback {
     }
     if (++calls >= MAX_CALLS) {
       Duration max = effect == Effect.OBJECTS ? MAX_PAUSE : MAX_PAUSE_FOR_RECORDS;
-      Duration doubled = pause.isZero() ? FIRST_PAUSE : pause.multipliedBy(2);
-      pause = doubled.compareTo(max) < 0 ? doubled : max;
+      pause = pause.isZero() ? FIRST_PAUSE : Backoff.doubled(pause, 1, max);
     }
     return true;
   }

@@ -19,6 +19,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Backoff;
 import io.swarm4j.time.internal.OpenOperations;
 import java.time.Duration;
 import java.util.HashMap;
@@ -164,7 +165,7 @@ final class ControllerTerm {
     private @Nullable ControllerCall call;
     private @Nullable Timer timer;
     private boolean due;
-    private Duration pause = FIRST_PAUSE;
+    private final Backoff backoff = Backoff.doubling(FIRST_PAUSE, MAX_PAUSE);
     private Cause cause = Cause.ITSELF;
     private long ownRevision;
     private ControllerFeedback feedback = new ControllerFeedback();
@@ -227,7 +228,7 @@ final class ControllerTerm {
       }
       Duration delay = again;
       if (failure == null) {
-        pause = FIRST_PAUSE;
+        backoff.reset();
         if (finished.revision() != 0) {
           ownRevision = finished.revision();
         }
@@ -238,9 +239,7 @@ final class ControllerTerm {
           problems.remove(name);
         }
       } else {
-        delay = pause;
-        Duration doubled = pause.multipliedBy(2);
-        pause = doubled.compareTo(MAX_PAUSE) < 0 ? doubled : MAX_PAUSE;
+        delay = backoff.next();
         reportFailure(Waiting.cause(failure));
       }
       proceed(delay);

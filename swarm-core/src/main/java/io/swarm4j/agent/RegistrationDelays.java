@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Computes how long an agent waits before it tries to register again, and how long it waits for the
  * answer. The delay uses exponential backoff with full jitter.
  */
-final class Backoff {
+final class RegistrationDelays {
   private static final Duration FIRST = Duration.ofMillis(100);
 
   /**
@@ -40,7 +40,7 @@ final class Backoff {
   private boolean busy;
   private boolean smallSwarm;
 
-  Backoff(Chance chance) {
+  RegistrationDelays(Chance chance) {
     this.chance = chance;
   }
 
