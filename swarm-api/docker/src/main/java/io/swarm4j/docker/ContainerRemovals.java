@@ -2,10 +2,8 @@ package io.swarm4j.docker;
 
 import io.swarm4j.model.StuckRemoval;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.Timer;
-import java.time.Duration;
+import io.swarm4j.time.internal.Callbacks;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -14,45 +12,29 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Removes containers from the engine, and retries failed removals with exponential backoff until
- * they succeed. Removals that have failed are listed for the node's status. This class is
+ * Tracks the removals of containers from the engine, which a {@link RetryQueue} retries until they
+ * succeed. Removals that the engine has refused are listed for the node's status. This class is
  * thread-safe, and its methods do not block.
  */
 final class ContainerRemovals {
-  private static final Logger LOG = LoggerFactory.getLogger(ContainerRemovals.class);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
-  private static final double JITTER = 0.2;
-
-  /**
-   * The number of failed attempts at which a warning is logged. A few failures are normal, for
-   * example while another removal of the container is in progress.
-   */
-  private static final int WARN_AFTER_FAILURES = 4;
-
-  private final Function<String, CompletionStage<?>> engine;
+  private final Function<String, ?> engine;
+  private final RetryQueue calls;
   private final Loop loop;
-  private final Chance chance;
   private final Map<String, Removal> pendingRemovals = new ConcurrentHashMap<>();
 
   /**
-   * Creates the removal queue for one engine.
+   * Creates the removals of one engine.
    *
-   * @param engine makes one attempt to remove the container with the given id, and returns a stage
-   *     that completes once the container is gone
-   * @param chance the source of jitter, which is used only on {@code loop}
+   * @param engine makes one blocking attempt to remove the container with the given id
    */
-  ContainerRemovals(Function<String, CompletionStage<?>> engine, Loop loop, Chance chance) {
+  ContainerRemovals(Function<String, ?> engine, RetryQueue calls, Loop loop) {
     this.engine = engine;
+    this.calls = calls;
     this.loop = loop;
-    this.chance = chance;
   }
 
   /** Starts removing a container, or returns the removal that is already in progress. */
@@ -60,7 +42,7 @@ final class ContainerRemovals {
     Removal fresh = new Removal(id, task, name);
     Removal present = pendingRemovals.putIfAbsent(id, fresh);
     if (present == null) {
-      loop.execute(fresh::attempt);
+      fresh.start();
     }
     return present == null ? fresh : present;
   }
@@ -74,15 +56,7 @@ final class ContainerRemovals {
         .toList();
   }
 
-  /**
-   * Retries all waiting removals immediately. This is called when the engine reconnects, because
-   * the cause of the failures may have gone away.
-   */
-  void tryNow() {
-    loop.execute(() -> pendingRemovals.values().forEach(Removal::hurry));
-  }
-
-  /** The removal of one container, together with its retry state. */
+  /** The removal of one container. */
   final class Removal {
     private final String id;
     private final @Nullable TaskId task;
@@ -90,8 +64,6 @@ final class ContainerRemovals {
     private final CompletableFuture<Void> tried = new CompletableFuture<>();
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
     private volatile @Nullable StuckRemoval refused;
-    private Duration pause = FIRST_PAUSE;
-    private @Nullable Timer next;
 
     private Removal(String id, @Nullable TaskId task, String name) {
       this.id = id;
@@ -115,62 +87,28 @@ final class ContainerRemovals {
       return gone;
     }
 
-    private void attempt() {
-      next = null;
-      engine
-          .apply(id)
-          .whenComplete(
-              (done, failure) ->
-                  loop.execute(
-                      () -> {
-                        if (failure == null) {
-                          succeeded();
-                        } else {
-                          failed(failure);
-                        }
-                        tried.complete(null);
-                      }));
+    private void start() {
+      Callbacks.whenComplete(
+          calls.getRetryingAllErrors(
+              "the removal of container " + name, () -> engine.apply(id), this::recordRefusal),
+          (done, failure) -> {
+            pendingRemovals.remove(id);
+            if (failure == null) {
+              gone.complete(null);
+            } else {
+              // The runtime is closing. The node's next run will find the container.
+              gone.completeExceptionally(failure);
+            }
+            tried.complete(null);
+          });
     }
 
-    private void succeeded() {
-      StuckRemoval before = refused;
-      if (before != null && before.attempts() >= WARN_AFTER_FAILURES) {
-        LOG.info("container={} was removed after {} failed attempts", name, before.attempts());
-      }
-      pendingRemovals.remove(id);
-      gone.complete(null);
-    }
-
-    private void failed(Throwable failure) {
-      if (failure instanceof InterruptedException
-          || failure instanceof RejectedExecutionException) {
-        pendingRemovals.remove(id);
-        // Stops retrying, because the runtime is closing. The node's next run will find the
-        // container.
-        gone.completeExceptionally(failure);
-        return;
-      }
+    private void recordRefusal(Throwable failure) {
       StuckRemoval before = refused;
       int attempts = before == null ? 1 : before.attempts() + 1;
       Instant since = before == null ? loop.now() : before.since();
-      String detail = EngineFailures.text(failure);
-      refused = new StuckRemoval(task, name, detail, attempts, since);
-      if (attempts == WARN_AFTER_FAILURES) {
-        LOG.warn(
-            "container={} could not be removed, and the node keeps retrying: {}", name, detail);
-      }
-      next = loop.schedule(chance.jitter(pause, JITTER), this::attempt);
-      Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
-    }
-
-    private void hurry() {
-      Timer waiting = next;
-      if (waiting != null) {
-        waiting.cancel();
-        pause = FIRST_PAUSE;
-        attempt();
-      }
+      refused = new StuckRemoval(task, name, EngineFailures.text(failure), attempts, since);
+      tried.complete(null);
     }
   }
 }

@@ -91,10 +91,10 @@ public final class DockerRuntime implements Runtime {
   private final Loop loop;
   private final BlockingWork work;
   private final EngineWatch watch;
-  private final RetryingCalls retrying;
-  private final BackoffRetryQueue signals;
-  private final BackoffRetryQueue inspections;
-  private final BackoffRetryQueue removalCalls;
+  private final BlockingRetries retrying;
+  private final RetryQueue signals;
+  private final RetryQueue inspections;
+  private final RetryQueue removalCalls;
   private final ContainerRemovals removals;
   private final Map<String, DockerContainer> byId = new ConcurrentHashMap<>();
   private final Map<TaskId, GuestContainer> guests = new ConcurrentHashMap<>();
@@ -145,11 +145,11 @@ public final class DockerRuntime implements Runtime {
     // then lacks these labels.
     Map<String, String> watched = kernel() == null ? ContainerLabels.of(owner) : Map.of();
     this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
-    this.retrying = new RetryingCalls(watch, builder.time.newChance());
+    this.retrying = new BlockingRetries(watch, builder.time.newChance());
     this.signals = newRetryQueue(builder);
     this.inspections = newRetryQueue(builder);
     this.removalCalls = newRetryQueue(builder);
-    this.removals = new ContainerRemovals(this::removeOnEngine, loop, builder.time.newChance());
+    this.removals = new ContainerRemovals(onEngine::remove, removalCalls, loop);
     watch.start();
   }
 
@@ -165,8 +165,8 @@ public final class DockerRuntime implements Runtime {
     return Objects.requireNonNullElse(rotation, LogRotation.DEFAULT).driver(engine.isPodman());
   }
 
-  private BackoffRetryQueue newRetryQueue(Builder builder) {
-    return new BackoffRetryQueue(
+  private RetryQueue newRetryQueue(Builder builder) {
+    return new RetryQueue(
         MAX_CALLS,
         builder.signsOfLife.multipliedBy(2),
         work,
@@ -372,8 +372,7 @@ public final class DockerRuntime implements Runtime {
     @Override
     public void becameReachable() {
       Optional.ofNullable(kernel()).ifPresent(KernelNetworking::networksChanged);
-      Stream.of(signals, inspections, removalCalls).forEach(BackoffRetryQueue::tryNow);
-      removals.tryNow();
+      Stream.of(signals, inspections, removalCalls).forEach(RetryQueue::tryNow);
       byId.values().forEach(DockerContainer::poll);
       guests.values().forEach(GuestContainer::poll);
     }
@@ -389,7 +388,7 @@ public final class DockerRuntime implements Runtime {
     return work;
   }
 
-  RetryingCalls retrying() {
+  BlockingRetries retrying() {
     return retrying;
   }
 
@@ -397,16 +396,12 @@ public final class DockerRuntime implements Runtime {
     return removals;
   }
 
-  BackoffRetryQueue signals() {
+  RetryQueue signals() {
     return signals;
   }
 
-  BackoffRetryQueue inspections() {
+  RetryQueue inspections() {
     return inspections;
-  }
-
-  private CompletionStage<?> removeOnEngine(String id) {
-    return removalCalls.get("the removal of container " + id, () -> onEngine.remove(id));
   }
 
   TaskFiles files() {

@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
 class ContainerRemovalsTest {
@@ -21,14 +20,16 @@ class ContainerRemovalsTest {
   private final Loop loop = time.newLoop("runtime");
   private final List<Instant> attempts = new ArrayList<>();
   private RuntimeException refusal = new IllegalStateException("device or resource busy");
-  private final ContainerRemovals removals =
-      new ContainerRemovals(this::attempt, loop, time.newChance());
+  private final RetryQueue calls =
+      new RetryQueue(1, Duration.ofSeconds(10), Runnable::run, loop, time.newChance(), () -> true);
+  private final ContainerRemovals removals = new ContainerRemovals(this::attempt, calls, loop);
 
-  private CompletionStage<Void> attempt(String id) {
+  private boolean attempt(String id) {
     attempts.add(time.now());
-    return refusal == null
-        ? CompletableFuture.completedFuture(null)
-        : CompletableFuture.failedFuture(refusal);
+    if (refusal != null) {
+      throw refusal;
+    }
+    return true;
   }
 
   private CompletableFuture<Void> remove() {
@@ -53,6 +54,7 @@ class ContainerRemovalsTest {
         .extracting(StuckRemoval::detail)
         .containsExactly("input/output error");
     assertThat(gone).isNotDone();
+    assertThat(calls.trouble()).as("the engine answers, so the node has no trouble").isEmpty();
 
     refusal = null;
     time.advance(Duration.ofMinutes(2));
@@ -88,7 +90,7 @@ class ContainerRemovalsTest {
     time.advance(Duration.ofHours(1));
     refusal = null;
 
-    removals.tryNow();
+    calls.tryNow();
     time.settle();
 
     assertThat(gone).isCompleted();

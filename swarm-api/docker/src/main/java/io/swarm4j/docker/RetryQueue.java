@@ -2,6 +2,7 @@ package io.swarm4j.docker;
 
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -14,10 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue of idempotent calls to the container engine, which are retried with exponential backoff
@@ -27,14 +28,14 @@ import org.slf4j.LoggerFactory;
  * engine therefore ties up only a bounded number of threads, however many containers it has. This
  * class is thread-safe, and its methods do not block.
  */
-final class BackoffRetryQueue {
-  private static final Logger LOG = LoggerFactory.getLogger(BackoffRetryQueue.class);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
-  private static final double JITTER = 0.2;
+final class RetryQueue {
 
-  /** The number of consecutive failures of a call at which a warning is logged. */
-  private static final int WARN_AFTER_FAILURES = 4;
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
+
+  /** The longest pause for a call that the engine keeps refusing, which can last for days. */
+  private static final Duration MAX_PAUSE_IF_REFUSED = Duration.ofMinutes(1);
+
+  private static final String NO_ANSWER = "no answer yet";
 
   private final int maxConcurrentCalls;
   private final Duration overdueAfter;
@@ -56,7 +57,7 @@ final class BackoffRetryQueue {
    * @param engineReachable returns whether the engine is reachable. Calls are held back while it
    *     returns false, and the owner must call {@link #tryNow} when the engine is back
    */
-  BackoffRetryQueue(
+  RetryQueue(
       int maxConcurrentCalls,
       Duration overdueAfter,
       Executor work,
@@ -72,11 +73,19 @@ final class BackoffRetryQueue {
   }
 
   /**
-   * Queues a call and returns its result. The call is retried only if the engine was unreachable or
-   * did not answer.
+   * Queues a call that is retried after any failure, and returns its result. The result fails only
+   * if the runtime is closed first.
+   *
+   * @param refused receives each error with which the engine answers, on the loop. The caller
+   *     reports these errors, so {@link #trouble} covers only the time without an answer
    */
-  <T> CompletionStage<T> get(String what, Supplier<T> call) {
-    return begin(new Call<>(what, call, EngineFailures::isOutage, () -> true));
+  <T> CompletionStage<T> getRetryingAllErrors(
+      String what, Supplier<T> call, Consumer<Throwable> refused) {
+    return begin(new Call<>(what, call, failure -> !isClosing(failure), () -> true, refused));
+  }
+
+  private static boolean isClosing(Throwable failure) {
+    return failure instanceof InterruptedException || failure instanceof RejectedExecutionException;
   }
 
   /**
@@ -89,7 +98,7 @@ final class BackoffRetryQueue {
    */
   <T> CompletionStage<T> getRetryingServerErrors(
       String what, Supplier<T> call, BooleanSupplier wanted) {
-    return begin(new Call<>(what, call, EngineFailures::isRetryable, wanted));
+    return begin(new Call<>(what, call, EngineFailures::isRetryable, wanted, null));
   }
 
   private <T> CompletionStage<T> begin(Call<T> call) {
@@ -100,10 +109,15 @@ final class BackoffRetryQueue {
 
   /**
    * Starts the queued calls to the container engine that were postponed because the engine was
-   * unreachable.
+   * unreachable. Also retries the calls that the engine has refused, because the cause may have
+   * gone away with the outage.
    */
   void tryNow() {
-    loop.execute(this::pump);
+    loop.execute(
+        () -> {
+          open.forEach(Call::hurry);
+          pump();
+        });
   }
 
   /**
@@ -115,7 +129,7 @@ final class BackoffRetryQueue {
     Instant notable = loop.now().minus(overdueAfter);
     List<Call<?>> old =
         open.stream()
-            .filter(call -> call.since.isBefore(notable))
+            .filter(call -> call.afterRefusal == null && call.since.isBefore(notable))
             .sorted(Comparator.<Call<?>, Instant>comparing(call -> call.since))
             .toList();
     if (old.isEmpty()) {
@@ -157,19 +171,31 @@ final class BackoffRetryQueue {
   private final class Call<T> implements Runnable {
     private final String what;
     private final Supplier<T> call;
-    private final Predicate<Throwable> passes;
+    private final Predicate<Throwable> retryable;
     private final BooleanSupplier wanted;
-    private final Instant since = loop.now();
+    private final @Nullable Consumer<Throwable> refused;
+    private final Retry retry;
+    private final Retry retryIfRefused;
     private final CompletableFuture<T> answer = new CompletableFuture<>();
-    private volatile String trouble = "no answer yet";
-    private Duration pause = FIRST_PAUSE;
-    private int failures;
+    private volatile Instant since = loop.now();
+    private volatile String trouble = NO_ANSWER;
 
-    Call(String what, Supplier<T> call, Predicate<Throwable> passes, BooleanSupplier wanted) {
+    /** The timer of the next attempt while the call pauses after a refusal, and otherwise null. */
+    private volatile @Nullable Timer afterRefusal;
+
+    Call(
+        String what,
+        Supplier<T> call,
+        Predicate<Throwable> retryable,
+        BooleanSupplier wanted,
+        @Nullable Consumer<Throwable> refused) {
       this.what = what;
       this.call = call;
-      this.passes = passes;
+      this.retryable = retryable;
       this.wanted = wanted;
+      this.refused = refused;
+      this.retry = new Retry(what, MAX_PAUSE, chance);
+      this.retryIfRefused = new Retry(what, MAX_PAUSE_IF_REFUSED, chance);
     }
 
     @Override
@@ -193,6 +219,8 @@ final class BackoffRetryQueue {
 
     private void succeed(T found) {
       open.remove(this);
+      retry.succeeded();
+      retryIfRefused.succeeded();
       answer.complete(found);
     }
 
@@ -202,22 +230,32 @@ final class BackoffRetryQueue {
     }
 
     private void failed(Throwable failure) {
-      if (!passes.test(failure) || !wanted.getAsBoolean()) {
+      if (!retryable.test(failure) || !wanted.getAsBoolean()) {
         fail(failure);
-        return;
+      } else if (refused != null && !EngineFailures.isOutage(failure)) {
+        afterRefusal = loop.schedule(retryIfRefused.failed(failure), this::askAgain);
+        refused.accept(failure);
+      } else {
+        trouble = EngineFailures.text(failure);
+        loop.schedule(retry.failed(failure), () -> enqueue(this));
       }
-      trouble = EngineFailures.text(failure);
-      LOG.debug("{} failed and will be retried", what, failure);
-      if (++failures == WARN_AFTER_FAILURES) {
-        LOG.warn(
-            "the container engine has repeatedly failed to complete {}, which is still being"
-                + " retried: {}",
-            what,
-            trouble);
+    }
+
+    private void askAgain() {
+      since = loop.now();
+      trouble = NO_ANSWER;
+      afterRefusal = null;
+      retry.resetPause();
+      enqueue(this);
+    }
+
+    private void hurry() {
+      Timer waiting = afterRefusal;
+      if (waiting != null) {
+        waiting.cancel();
+        retryIfRefused.resetPause();
+        askAgain();
       }
-      loop.schedule(chance.jitter(pause, JITTER), () -> enqueue(this));
-      Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
     }
   }
 }

@@ -7,30 +7,20 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs idempotent calls to the container engine on the calling thread, and retries them with
  * exponential backoff until the engine answers. The methods block, and stop when the thread is
  * interrupted.
  */
-final class RetryingCalls {
-  private static final Logger LOG = LoggerFactory.getLogger(RetryingCalls.class);
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
-  private static final double JITTER = 0.2;
+final class BlockingRetries {
 
-  /**
-   * The number of consecutive failures at which an internal error of the engine is logged as a
-   * warning.
-   */
-  private static final int WARN_AFTER_FAILURES = 4;
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   private final EngineWatch watch;
   private final Chance chance;
 
-  RetryingCalls(EngineWatch watch, Chance chance) {
+  BlockingRetries(EngineWatch watch, Chance chance) {
     this.watch = watch;
     this.chance = chance;
   }
@@ -61,16 +51,14 @@ final class RetryingCalls {
     return repeat(call, EngineFailures::isRetryable, wanted);
   }
 
-  private synchronized Duration jittered(Duration pause) {
-    return chance.jitter(pause, JITTER);
-  }
-
   private <T> T repeat(Supplier<T> call, Predicate<RuntimeException> passes, BooleanSupplier wanted)
       throws InterruptedException {
-    Duration pause = FIRST_PAUSE;
-    for (int attempt = 1; ; attempt++) {
+    Retry retry = new Retry("a step of a task", MAX_WAIT, chance);
+    while (true) {
       try {
-        return call.get();
+        T result = call.get();
+        retry.succeeded();
+        return result;
       } catch (RuntimeException failure) {
         if (Thread.interrupted()) {
           throw new InterruptedException();
@@ -84,15 +72,9 @@ final class RetryingCalls {
               "the task was stopped while the container engine was unreachable: "
                   + EngineFailures.text(failure));
         }
-        if (attempt == WARN_AFTER_FAILURES && EngineFailures.isServerError(failure)) {
-          LOG.warn(
-              "a call to the container engine has failed repeatedly and is still being retried: {}",
-              EngineFailures.text(failure));
-        }
-        LOG.debug("a call to the container engine failed and will be retried", failure);
+        // EngineWatch logs an outage once, instead of once for each call that the outage delays.
+        watch.pause(EngineFailures.isOutage(failure) ? retry.nextPause() : retry.failed(failure));
       }
-      watch.pause(jittered(pause));
-      pause = pause.compareTo(MAX_WAIT) < 0 ? pause.multipliedBy(2) : MAX_WAIT;
       watch.awaitReachable(MAX_WAIT);
     }
   }

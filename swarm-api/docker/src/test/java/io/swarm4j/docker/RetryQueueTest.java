@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class BackoffRetryQueueTest {
+class RetryQueueTest {
   private static final int MAX_COUNT = 3;
 
   private final VirtualTime time = new VirtualTime(1);
@@ -24,8 +24,8 @@ class BackoffRetryQueueTest {
   private boolean inReach = true;
   private RuntimeException refusal = new InternalServerErrorException("wedged");
   private boolean wanted = true;
-  private final BackoffRetryQueue calls =
-      new BackoffRetryQueue(
+  private final RetryQueue calls =
+      new RetryQueue(
           MAX_COUNT, Duration.ofSeconds(10), threads::add, loop, time.newChance(), () -> inReach);
 
   private CompletableFuture<String> signal(String container) {
