@@ -1,5 +1,6 @@
 /**
- * The core of Swarm4J, which contains the data model, the state store, the manager and agent logic, and the simulator.
+ * The core of Swarm4J, which contains the data model, the state store, the manager and agent logic,
+ * and the simulator.
  */
 module io.swarm4j.core {
   requires java.management;
@@ -39,6 +40,7 @@ module io.swarm4j.core {
       io.swarm4j.node;
   exports io.swarm4j.model.internal to
       io.swarm4j,
+      io.swarm4j.docker,
       io.swarm4j.engine,
       io.swarm4j.junit,
       io.swarm4j.network,
@@ -86,7 +88,11 @@ module io.swarm4j.core {
       io.swarm4j.scheduler;
   exports io.swarm4j.store.internal to
       io.swarm4j,
+      io.swarm4j.docker,
       io.swarm4j.engine,
+      io.swarm4j.junit,
       io.swarm4j.node,
+      io.swarm4j.process,
+      io.swarm4j.programs,
       io.swarm4j.raft;
 }

@@ -8,6 +8,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.Durations;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -152,7 +153,7 @@ public sealed interface Convergence {
     public String toString() {
       return ProblemText.of(
           ProblemText.serviceOf(problems),
-          Sentences.count(running, 0, wanted) + " after " + Sentences.span(waited),
+          Sentences.count(running, 0, wanted) + " after " + Durations.rounded(waited),
           problems);
     }
   }

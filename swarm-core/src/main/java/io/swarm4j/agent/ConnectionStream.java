@@ -8,6 +8,7 @@ import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.Failures;
 import java.io.FilterInputStream;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -80,7 +81,7 @@ final class ConnectionStream implements TaskStreams.OpenStream {
         new FromTask.End(
             failure == null
                 ? new Outcome.Done()
-                : new Outcome.Failed(Cause.REFUSED, TaskStreams.text(failure))));
+                : new Outcome.Failed(Cause.REFUSED, Failures.message(failure))));
   }
 
   @Override

@@ -5,7 +5,7 @@ import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
@@ -206,7 +206,7 @@ final class Fencing {
       LOG.warn(
           "node {} is stopping its fenced tasks because no leader has renewed its lease of {}",
           node,
-          FailoverTiming.text(limit(guard.run)));
+          Durations.inSeconds(limit(guard.run)));
     }
     guard.run.stop(guard.cause);
   }

@@ -5,10 +5,9 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.time.internal.Failures;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +37,8 @@ final class FinalStatus {
    * {@code REJECTED} if the task had not reached {@code STARTING}, and {@code FAILED} otherwise.
    */
   static TaskStatus failed(TaskStatus last, Instant now, Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    String text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    Throwable cause = Failures.cause(failure);
+    String text = Failures.message(cause);
     Reason reason =
         cause instanceof TaskFailure typed ? typed.reason() : new Reason.StartFailed(text);
     return last.state().isBefore(TaskState.STARTING)

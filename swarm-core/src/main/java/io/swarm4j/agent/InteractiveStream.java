@@ -6,6 +6,7 @@ import io.swarm4j.agent.protocol.FromTask.Outcome;
 import io.swarm4j.agent.protocol.FromTask.Piece;
 import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Failures;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
@@ -63,7 +64,7 @@ final class InteractiveStream implements TaskStreams.OpenStream {
                 Cause.REFUSED,
                 failure == null
                     ? "the runtime did not report an exit code"
-                    : TaskStreams.text(failure))
+                    : Failures.message(failure))
             : new Outcome.Exited(code);
     outlet.mark(new FromTask.End(outcome));
     if (input != null) {

@@ -5,6 +5,7 @@ import io.swarm4j.agent.protocol.FromTask.Cause;
 import io.swarm4j.agent.protocol.FromTask.Outcome;
 import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Failures;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,7 +30,7 @@ final class LogStream implements TaskStreams.OpenStream, LogSink {
     try {
       reading = container.logs(options, this);
     } catch (RuntimeException refused) {
-      outlet.mark(new FromTask.End(new Outcome.Failed(Cause.REFUSED, TaskStreams.text(refused))));
+      outlet.mark(new FromTask.End(new Outcome.Failed(Cause.REFUSED, Failures.message(refused))));
     }
   }
 

@@ -7,10 +7,10 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -329,14 +329,11 @@ public abstract class SteppedContainer implements Container {
   }
 
   private TaskFailure cause(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Failures.cause(failure);
     if (cause instanceof TaskFailure known) {
       return known;
     }
-    String text = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    String text = Failures.message(cause);
     return new TaskFailure(new Reason.StartFailed(text), text, cause);
   }
 }

@@ -10,12 +10,12 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Failures;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +154,9 @@ final class TaskStreams {
 
   private void finished(long id, @Nullable Throwable failure) {
     Outcome outcome =
-        failure == null ? new Outcome.Done() : new Outcome.Failed(Cause.REFUSED, text(failure));
+        failure == null
+            ? new Outcome.Done()
+            : new Outcome.Failed(Cause.REFUSED, Failures.message(failure));
     loop.execute(() -> send(id, new End(outcome)));
   }
 
@@ -170,14 +172,6 @@ final class TaskStreams {
     List<OpenStream> all = List.copyOf(open.values());
     open.clear();
     all.forEach(OpenStream::cancel);
-  }
-
-  static String text(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
   /** The node's end of one open stream. */

@@ -1,9 +1,7 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.Sha256;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * The id of a {@link StoredRecord}, which is derived from the record's scope, kind and name.
@@ -34,15 +32,10 @@ public record RecordId(long hi, long lo) implements Id {
    * @param name the name of the record
    */
   public static RecordId of(String scope, String kind, String name) {
-    byte[] key = (scope + "/" + kind + "/" + name).getBytes(StandardCharsets.UTF_8);
-    try {
-      // Uses a cryptographic hash, because tenants choose the names and could otherwise cause
-      // collisions on purpose.
-      ByteBuffer hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(key));
-      return new RecordId(hash.getLong(), hash.getLong());
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every JVM has SHA-256", impossible);
-    }
+    // Uses a cryptographic hash, because tenants choose the names and could otherwise cause
+    // collisions on purpose.
+    ByteBuffer hash = ByteBuffer.wrap(Sha256.of(scope + "/" + kind + "/" + name));
+    return new RecordId(hash.getLong(), hash.getLong());
   }
 
   @Override

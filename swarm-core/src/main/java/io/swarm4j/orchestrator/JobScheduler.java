@@ -7,7 +7,7 @@ import io.swarm4j.model.JobSchedule.Concurrency;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.internal.ReleaseLabels;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Timer;
@@ -284,7 +284,7 @@ public final class JobScheduler implements Reconciler {
           service,
           run,
           JobRun.State.TIMED_OUT,
-          "the run did not finish within its deadline of " + ReleaseLabels.text(deadline));
+          "the run did not finish within its deadline of " + Durations.compact(deadline));
     } else {
       check(tx, service);
     }

@@ -12,6 +12,7 @@ import io.swarm4j.model.UpdatePolicy.FailureAction;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
@@ -182,7 +183,7 @@ final class Releases {
     }
     Duration deadline = policy.progressDeadline();
     if (deadline != null && isDue(service, hold.in(Stage.CANARIES, tx.now()).since(), deadline)) {
-      fail(tx, service, "canaries that were not ready within " + ReleaseLabels.text(deadline));
+      fail(tx, service, "canaries that were not ready within " + Durations.compact(deadline));
     } else {
       enter(
           tx,
@@ -245,7 +246,7 @@ final class Releases {
           service,
           Stage.READY,
           State.UPDATING,
-          canaries + "is promoted" + (gated ? " after " + ReleaseLabels.text(healthy) : ""));
+          canaries + "is promoted" + (gated ? " after " + Durations.compact(healthy) : ""));
     }
   }
 

@@ -14,7 +14,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.FailureAction;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
-import io.swarm4j.model.internal.ReleaseLabels;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
@@ -642,7 +642,7 @@ final class Rollout {
     }
     Duration idle = Duration.between(ClockSteps.adjust(control, lastProgress), tx.now());
     if (idle.compareTo(deadline) >= 0) {
-      fail(tx, "no progress for " + ReleaseLabels.text(deadline));
+      fail(tx, "no progress for " + Durations.compact(deadline));
     } else {
       control.after(deadline.minus(idle), later -> checkProgress(later, deadline));
     }

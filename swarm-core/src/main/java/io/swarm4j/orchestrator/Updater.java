@@ -16,8 +16,8 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.ImageNodes;
-import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
@@ -288,7 +288,7 @@ public final class Updater implements Reconciler {
             Service then = later.service(id);
             boolean same = then != null && then.specVersion() == wait.specVersion();
             if (limited.remove(wait) && same && blocked.remove(id)) {
-              fail(later, id, policy, rollback, "no progress for " + ReleaseLabels.text(deadline));
+              fail(later, id, policy, rollback, "no progress for " + Durations.compact(deadline));
             }
           });
     }

@@ -1,11 +1,10 @@
 package io.swarm4j.security;
 
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.security.internal.PrivateKeys;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.Certificate;
@@ -98,7 +97,7 @@ public final class Certificates {
 
   /** Returns the SHA-256 hash of the certificate's DER encoding. */
   public static byte[] sha256(X509Certificate certificate) {
-    return sha256(der(certificate));
+    return Sha256.of(der(certificate));
   }
 
   /**
@@ -114,15 +113,7 @@ public final class Certificates {
    * hexadecimal.
    */
   public static String fingerprint(PublicKey key) {
-    return HexFormat.of().formatHex(sha256(key.getEncoded()));
-  }
-
-  private static byte[] sha256(byte[] bytes) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(bytes);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError("every Java platform has SHA-256", impossible);
-    }
+    return HexFormat.of().formatHex(Sha256.of(key.getEncoded()));
   }
 
   private static byte[] der(X509Certificate certificate) {

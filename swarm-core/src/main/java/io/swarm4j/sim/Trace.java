@@ -1,8 +1,8 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.model.internal.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
@@ -27,11 +27,7 @@ public final class Trace {
   /** Creates an empty trace that keeps its most recent {@code kept} lines. */
   Trace(int kept) {
     this.kept = kept;
-    try {
-      this.digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException missing) {
-      throw new IllegalStateException("this JVM lacks SHA-256", missing);
-    }
+    this.digest = Sha256.newDigest();
   }
 
   void add(Duration at, String what) {

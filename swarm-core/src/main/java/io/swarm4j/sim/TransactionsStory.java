@@ -4,6 +4,7 @@ import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.assembly.internal.SimulatedPlatform;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Chance;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -167,7 +167,7 @@ final class TransactionsStory extends Story {
     }
 
     private void answered(String id, @Nullable Long revision, @Nullable Throwable failure) {
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      Throwable cause = failure == null ? null : Failures.cause(failure);
       cluster.note("users: " + id + (cause == null ? " is at " + revision : " failed: " + cause));
       if (revision != null) {
         confirmed.put(id, revision);

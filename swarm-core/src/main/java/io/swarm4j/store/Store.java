@@ -3,13 +3,13 @@ package io.swarm4j.store;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -203,7 +203,8 @@ public final class Store implements AutoCloseable {
 
   private void onProposalFailed(Pending pending, Throwable failure) {
     if (inFlight.contains(pending)) {
-      LOG.warn("revision {} was not committed: {}", pending.entry.revision(), cause(failure));
+      LOG.warn(
+          "revision {} was not committed: {}", pending.entry.revision(), Failures.message(failure));
       LOG.debug("the commit failed with this exception", failure);
       List<Pending> tail = dropTail();
       tail.forEach(
@@ -214,14 +215,6 @@ public final class Store implements AutoCloseable {
         stepDown();
       }
     }
-  }
-
-  private static String cause(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return String.valueOf(cause.getMessage());
   }
 
   private List<Pending> dropTail() {

@@ -4,6 +4,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
@@ -160,7 +161,7 @@ final class GroupMigration {
     Chance chance = Chance.secure();
     Path workshop = directory.resolve(UNFINISHED);
     try {
-      FileTrees.delete(workshop);
+      LocalFiles.deleteTree(workshop);
       Map<String, Path> folders = new LinkedHashMap<>();
       managers.forEach(manager -> folders.put(manager, workshop.resolve(manager)));
       UUID group = new UUID(chance.nextLong(), chance.nextLong());
@@ -206,7 +207,7 @@ final class GroupMigration {
         Files.move(next.resolve(manager), place);
       }
       SafeFile.syncDirectory(directory);
-      FileTrees.delete(next);
+      LocalFiles.deleteTree(next);
     } catch (IOException failed) {
       throw new UnavailableException(
           "the swarm in "
@@ -221,7 +222,7 @@ final class GroupMigration {
 
   private static void setAside(Path folder) throws IOException {
     Path aside = folder.resolveSibling(folder.getFileName() + SUPERSEDED);
-    FileTrees.delete(aside);
+    LocalFiles.deleteTree(aside);
     Files.move(folder, aside);
   }
 }

@@ -8,6 +8,7 @@ import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.NewerDataException;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Epochs;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
@@ -81,7 +82,7 @@ public final class RaftRecovery {
     UUID group = randomGroup();
     Path workshop = plan.directory().resolve("recovery.tmp");
     try {
-      FileTrees.delete(workshop);
+      LocalFiles.deleteTree(workshop);
       Seeding.seed(
           workshop,
           plan.survivor(),
@@ -99,7 +100,7 @@ public final class RaftRecovery {
       // the new group's directory.
       new MemberFile(plan.survivor(), group, List.of(plan.survivor())).write(plan.directory());
       GroupFolders.tidy(plan.directory(), group);
-      FileTrees.delete(workshop);
+      LocalFiles.deleteTree(workshop);
     } catch (IOException failed) {
       throw new UnavailableException(
           "the new Raft group could not be created in "

@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.View;
 import io.swarm4j.store.file.HistoryRoom;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.store.seal.Seal;
 import java.io.IOException;
@@ -154,7 +155,7 @@ final class RaftSnapshots implements AutoCloseable {
     storage.init(raft);
     folder = raft.getStorageDir().getStateMachineDir().toPath();
     received = raft.getStorageDir().getTmpDir().toPath();
-    FileTrees.delete(received);
+    LocalFiles.deleteTree(received);
   }
 
   /**

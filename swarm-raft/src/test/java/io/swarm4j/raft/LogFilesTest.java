@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Chance;
@@ -87,7 +88,7 @@ class LogFilesTest {
     }
     assertThat(matches).isNotEmpty();
     for (Path file : matches) {
-      FileTrees.delete(file);
+      LocalFiles.deleteTree(file);
     }
   }
 
@@ -224,7 +225,7 @@ class LogFilesTest {
   @Test
   void aRestoredGroupDoesNotContinueWithoutItsFirstSnapshot() throws Exception {
     View state = plan("a").state();
-    FileTrees.delete(own);
+    LocalFiles.deleteTree(own);
     UUID group = RaftRecovery.restore(state, own, "a", new RealTime());
     RaftOptions restored =
         options.withGroup(group).withDirectory(own).withKeys(KeyVault.open(own, null));

@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.testing.Feature;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -243,7 +244,7 @@ class RaftLogTest {
     TestManager manager = group.awaitLeader();
     manager.writeAndAwait("before");
 
-    FileTrees.delete(directory.resolve("a"));
+    LocalFiles.deleteTree(directory.resolve("a"));
 
     manager.await("the loss of leadership", copy -> !copy.leads());
     assertThatThrownBy(() -> manager.log.barrier().toCompletableFuture().get())

@@ -8,6 +8,7 @@ import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.FileErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -121,7 +122,7 @@ final class TaskFiles {
       MemoryFolder.create(root);
       claim();
       Path folder = root.resolve(context.task().id().toString());
-      Folders.delete(folder);
+      LocalFiles.deleteTree(folder);
       Folders.createPrivate(folder);
       for (TaskFile file : context.files()) {
         Path source = source(folder, file);
@@ -226,7 +227,7 @@ final class TaskFiles {
 
   private static void deleteFolder(Path folder) {
     try {
-      Folders.delete(folder);
+      LocalFiles.deleteTree(folder);
     } catch (IOException failure) {
       throw new UncheckedIOException(
           "secrets are left in " + folder + " because the directory could not be deleted", failure);

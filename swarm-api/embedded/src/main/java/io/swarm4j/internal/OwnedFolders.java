@@ -2,6 +2,7 @@ package io.swarm4j.internal;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -59,7 +60,7 @@ public final class OwnedFolders {
 
   /** Deletes a folder and its ownership record. Does nothing if they do not exist. */
   public static void delete(Path folder) throws IOException {
-    Folders.delete(folder);
+    LocalFiles.deleteTree(folder);
     Files.deleteIfExists(record(folder));
   }
 

@@ -6,6 +6,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.time.internal.Failures;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
@@ -62,8 +63,8 @@ public final class ServiceLogins {
         .resolve(image, logins.get(0))
         .exceptionallyCompose(
             failure ->
-                Waiting.cause(failure) instanceof PermissionDeniedException
-                        || Waiting.cause(failure) instanceof NotFoundException
+                Failures.cause(failure) instanceof PermissionDeniedException
+                        || Failures.cause(failure) instanceof NotFoundException
                     ? resolve(resolver, image, logins.subList(1, logins.size()))
                     : CompletableFuture.failedFuture(failure));
   }

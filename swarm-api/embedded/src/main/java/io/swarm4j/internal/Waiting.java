@@ -1,11 +1,12 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.internal.api.UpdateCall;
-import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -61,22 +62,18 @@ public record Waiting(Time time) {
   private static UnavailableException late(Duration limit, @Nullable Throwable cause) {
     String text =
         "the swarm did not answer within "
-            + Sentences.span(limit)
+            + Durations.rounded(limit)
             + "; check whether the change took effect before you repeat it";
     return cause == null ? new UnavailableException(text) : new UnavailableException(text, cause);
   }
 
   /** Returns the underlying cause of a failure by unwrapping any {@link CompletionException}s. */
   public static Throwable cause(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
+    return Failures.cause(failure);
   }
 
   private static SwarmException unwrap(ExecutionException failed) {
-    Throwable cause = cause(Objects.requireNonNullElse(failed.getCause(), failed));
+    Throwable cause = Failures.cause(Objects.requireNonNullElse(failed.getCause(), failed));
     if (cause instanceof SwarmException ours) {
       ours.addSuppressed(new WaitedHere());
       return ours;

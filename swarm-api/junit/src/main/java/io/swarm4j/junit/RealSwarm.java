@@ -2,11 +2,11 @@ package io.swarm4j.junit;
 
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.Folders;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.stream.LogEntry;
 import java.io.IOException;
 import java.lang.reflect.Executable;
@@ -209,7 +209,7 @@ final class RealSwarm implements AutoCloseable {
       ExtensionContext context) {
     Path folder = folder(context);
     try {
-      Folders.delete(folder);
+      LocalFiles.deleteTree(folder);
       report.write(folder, failure, lines);
       context.publishReportEntry("swarm4j.report", folder.toString());
       return "the full report is in " + folder;

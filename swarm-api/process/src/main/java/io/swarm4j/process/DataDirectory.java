@@ -7,20 +7,19 @@ import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.process.ProcFs.MarkedProcess;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.FileErrors;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -99,14 +98,7 @@ final class DataDirectory implements AutoCloseable {
   }
 
   private static String identity(Path root) {
-    try {
-      byte[] digest =
-          MessageDigest.getInstance("SHA-256")
-              .digest(root.toString().getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(digest, 0, IDENTITY_BYTES);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError("every JDK has SHA-256", impossible);
-    }
+    return HexFormat.of().formatHex(Sha256.of(root.toString()), 0, IDENTITY_BYTES);
   }
 
   /**
@@ -231,10 +223,10 @@ final class DataDirectory implements AutoCloseable {
                 || isOurs(process, except));
     groups.forEach(TaskCgroup::remove);
     for (Path folder : entries(memory, except)) {
-      Folders.delete(folder);
+      LocalFiles.deleteTree(folder);
     }
     for (Path folder : entries(root.resolve("tasks"), except)) {
-      Folders.delete(folder);
+      LocalFiles.deleteTree(folder);
     }
   }
 

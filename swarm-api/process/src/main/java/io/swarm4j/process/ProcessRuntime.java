@@ -9,7 +9,6 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.Volumes;
-import io.swarm4j.internal.Folders;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
@@ -20,6 +19,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.process.internal.ProcessExtension;
 import io.swarm4j.process.internal.TaskExtension;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.io.IOException;
@@ -133,7 +133,7 @@ public final class ProcessRuntime implements Runtime {
     return name.isEmpty() && scope != null
         ? work.call(
             () -> {
-              Folders.delete(data.volumes(scope));
+              LocalFiles.deleteTree(data.volumes(scope));
               return true;
             })
         : new VolumeFolders(data.volumes(scope), work).remove(name);

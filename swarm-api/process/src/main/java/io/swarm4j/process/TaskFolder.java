@@ -4,6 +4,7 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Mount;
+import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,12 +90,12 @@ record TaskFolder(Path disk, Path memory, Path volumes) {
 
   /** Deletes the task's secret and config files. Idempotent. */
   void deleteSecretsAndConfigs() throws IOException {
-    Folders.delete(memory);
+    LocalFiles.deleteTree(memory);
   }
 
   /** Deletes the task's folders, but not its volumes. Idempotent. */
   void delete() throws IOException {
     deleteSecretsAndConfigs();
-    Folders.delete(disk);
+    LocalFiles.deleteTree(disk);
   }
 }

@@ -1,12 +1,12 @@
 package io.swarm4j.process;
 
+import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Properties;
 
@@ -42,9 +42,7 @@ record TaskRecord(long pid, String start, String mark, List<Path> cgroups) {
         CGROUPS, String.join(SEPARATOR, cgroups.stream().map(Path::toString).toList()));
     StringWriter text = new StringWriter();
     values.store(text, null);
-    Path draft = folder.resolve(FILE + ".new");
-    Files.writeString(draft, text.toString(), StandardCharsets.UTF_8);
-    Files.move(draft, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+    LocalFiles.replace(folder.resolve(FILE), text.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   /**

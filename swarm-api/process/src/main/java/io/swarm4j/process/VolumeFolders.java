@@ -2,7 +2,7 @@ package io.swarm4j.process;
 
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Volumes;
-import io.swarm4j.internal.Folders;
+import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ record VolumeFolders(Path root, BlockingWork work) implements Volumes {
           // cannot act as a path.
           for (Volume each : read()) {
             if (each.name().equals(name)) {
-              Folders.delete(each.place());
+              LocalFiles.deleteTree(each.place());
               return true;
             }
           }

@@ -19,6 +19,7 @@ import io.swarm4j.store.internal.EntrySize;
 import io.swarm4j.store.internal.Provisional;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Chance;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.time.internal.OpenOperations;
 import java.time.Duration;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -216,7 +216,7 @@ public final class Forwarder implements AutoCloseable {
               onLoop(
                   () -> {
                     if (isCurrentAttempt(mine)) {
-                      next.accept(value, failure == null ? null : cause(failure));
+                      next.accept(value, failure == null ? null : Failures.cause(failure));
                     }
                   }));
     }
@@ -505,15 +505,6 @@ public final class Forwarder implements AutoCloseable {
         "this manager has not caught up with the leader within "
             + RequestContext.TIMEOUT.toSeconds()
             + " s; try again, or send the request to the leader");
-  }
-
-  /**
-   * Returns the underlying cause of a failure, without any {@link CompletionException} wrappers.
-   */
-  static Throwable cause(Throwable failure) {
-    return failure instanceof CompletionException && failure.getCause() != null
-        ? cause(failure.getCause())
-        : failure;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.swarm4j.assembly.internal;
 
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +106,7 @@ public final class ReadBarrier implements AutoCloseable {
       round.completeExceptionally(
           new UnavailableException(String.valueOf(broken.getMessage()), broken));
     } else if (MonotonicTime.now(manager.loop()).isAfter(deadline)) {
-      round.completeExceptionally(Forwarder.cause(failure));
+      round.completeExceptionally(Failures.cause(failure));
     } else {
       Runnable retry = () -> ask(round, deadline);
       scheduledRetry = retry;

@@ -3,6 +3,7 @@ package io.swarm4j.assembly.internal;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,7 +103,7 @@ final class ReplicaFreshness {
 
   private void answered(MonotonicTime asked, @Nullable Throwable failure) {
     if (failure != null) {
-      lastFailure = Forwarder.cause(failure);
+      lastFailure = Failures.cause(failure);
       loop.schedule(RETRY_DELAY, this::ask);
       return;
     }

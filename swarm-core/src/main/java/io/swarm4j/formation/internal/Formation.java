@@ -5,6 +5,7 @@ import io.swarm4j.formation.internal.Standing.Phase;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Backoff;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -451,10 +451,6 @@ public final class Formation {
   }
 
   private static String reason(@Nullable Throwable failed) {
-    Throwable cause = failed;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause == null ? "" : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    return failed == null ? "" : Failures.message(failed);
   }
 }

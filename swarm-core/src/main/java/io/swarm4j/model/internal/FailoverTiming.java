@@ -95,7 +95,7 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
 
   /** Formats a duration as a user would write it, such as {@code 5s} or {@code 2500ms}. */
   public static String text(Duration time) {
-    return time.toMillisPart() == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms";
+    return Durations.inSeconds(time);
   }
 
   @Override

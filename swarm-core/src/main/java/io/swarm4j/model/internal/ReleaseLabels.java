@@ -135,21 +135,11 @@ public final class ReleaseLabels {
       labels.put(PREFIX + "canary-share", policy.canaryShare() + "%");
     }
     if (policy.promoteAfter() != null) {
-      labels.put(PREFIX + "promote-after", text(policy.promoteAfter()));
+      labels.put(PREFIX + "promote-after", Durations.compact(policy.promoteAfter()));
     }
     if (policy.approval()) {
       labels.put(PREFIX + "approval", "true");
     }
     return labels;
-  }
-
-  /** Formats a duration as a label value, such as {@code 500ms}, {@code 30s} or {@code 5m}. */
-  public static String text(Duration time) {
-    if (time.toMillisPart() != 0) {
-      return time.toMillis() + "ms";
-    }
-    return time.toSecondsPart() != 0 || time.isZero()
-        ? time.toSeconds() + "s"
-        : time.toMinutes() + "m";
   }
 }

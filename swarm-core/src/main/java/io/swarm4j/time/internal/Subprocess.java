@@ -2,6 +2,7 @@ package io.swarm4j.time.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.swarm4j.model.internal.Durations;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,7 +143,8 @@ public final class Subprocess implements AutoCloseable {
       }
       long waited = System.nanoTime() - begun;
       if (waited >= timeout.toNanos()) {
-        throw new InterruptedIOException(name + " did not answer within " + text(timeout));
+        throw new InterruptedIOException(
+            name + " did not answer within " + Durations.exact(timeout));
       }
       if (Thread.currentThread().isInterrupted()) {
         throw new InterruptedIOException(name + " was interrupted");
@@ -154,10 +156,6 @@ public final class Subprocess implements AutoCloseable {
         LockSupport.parkNanos(Math.max(MIN_PAUSE_NANOS, Math.min(waited / 16, MAX_PAUSE_NANOS)));
       }
     }
-  }
-
-  private static String text(Duration timeout) {
-    return timeout.toMillisPart() == 0 ? timeout.toSeconds() + " s" : timeout.toMillis() + " ms";
   }
 
   /** Kills the command and its descendants if the command is still running. */

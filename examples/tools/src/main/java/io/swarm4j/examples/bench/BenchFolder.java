@@ -1,12 +1,10 @@
 package io.swarm4j.examples.bench;
 
+import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A temporary folder that is deleted when it is closed. It is created in the working directory, so
@@ -25,11 +23,8 @@ record BenchFolder(Path path) implements AutoCloseable {
 
   @Override
   public void close() {
-    try (Stream<Path> files = Files.walk(path)) {
-      List<Path> all = files.sorted(Comparator.reverseOrder()).toList();
-      for (Path file : all) {
-        Files.deleteIfExists(file);
-      }
+    try {
+      LocalFiles.deleteTree(path);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

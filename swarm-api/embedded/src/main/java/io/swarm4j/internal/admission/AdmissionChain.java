@@ -7,7 +7,6 @@ import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.SwarmOptions;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.PermissionDeniedException;
@@ -27,6 +26,7 @@ import io.swarm4j.store.internal.ReadKey;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.OpenOperations;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -197,7 +197,7 @@ public final class AdmissionChain implements AutoCloseable {
               boolean again =
                   failure == null
                       ? outcome.committed() == null
-                      : Waiting.cause(failure) instanceof PermissionDeniedException;
+                      : Failures.cause(failure) instanceof PermissionDeniedException;
               if (again) {
                 timers.schedule(RequestContext.TIMEOUT, forget);
               } else {
@@ -317,7 +317,7 @@ public final class AdmissionChain implements AutoCloseable {
           .apply(tx -> withinQuotas(tx, () -> in(tx, reviews > STRICT_REVIEWS)))
           .exceptionallyCompose(
               failure ->
-                  Waiting.cause(failure) instanceof AdmissionRun.Pending pending
+                  Failures.cause(failure) instanceof AdmissionRun.Pending pending
                       ? reviewAndRun(pending, reviews)
                       : CompletableFuture.failedFuture(failure));
     }
@@ -430,7 +430,7 @@ public final class AdmissionChain implements AutoCloseable {
     try {
       decided.join();
     } catch (CompletionException refused) {
-      throw Waiting.cause(refused) instanceof RuntimeException cause ? cause : refused;
+      throw Failures.cause(refused) instanceof RuntimeException cause ? cause : refused;
     }
   }
 
@@ -438,7 +438,7 @@ public final class AdmissionChain implements AutoCloseable {
     if (failure == null) {
       result.complete(value);
     } else {
-      result.completeExceptionally(Waiting.cause(failure));
+      result.completeExceptionally(Failures.cause(failure));
     }
   }
 

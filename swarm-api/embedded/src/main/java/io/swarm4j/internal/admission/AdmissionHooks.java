@@ -2,11 +2,11 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.Admission;
 import io.swarm4j.agent.BlockingWork;
-import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
@@ -190,7 +190,7 @@ final class AdmissionHooks implements AutoCloseable {
             + " is not admitted: admission hook "
             + (index + 1)
             + " did not answer within "
-            + Sentences.span(limit);
+            + Durations.rounded(limit);
     LOG.warn("scope='{}': {}", asked.get(0).scope(), text);
     return new PermissionDeniedException(text + "; try again");
   }

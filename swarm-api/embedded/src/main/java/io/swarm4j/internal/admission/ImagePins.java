@@ -3,11 +3,11 @@ package io.swarm4j.internal.admission;
 import io.swarm4j.ImageResolver;
 import io.swarm4j.ImageResolver.ResolvedImage;
 import io.swarm4j.internal.ServiceLogins;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.time.internal.Failures;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -77,7 +77,7 @@ public final class ImagePins {
   }
 
   private static Optional<ResolvedImage> unknown(String tag, Throwable failure) {
-    Throwable cause = Waiting.cause(failure);
+    Throwable cause = Failures.cause(failure);
     LOG.warn(
         "image={} could not be resolved to a digest by its registry: each node will pull the tag"
             + " itself, so nodes may run different versions: {}",

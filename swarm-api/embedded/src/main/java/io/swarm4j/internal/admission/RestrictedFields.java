@@ -3,7 +3,6 @@ package io.swarm4j.internal.admission;
 import io.swarm4j.Admission.Request;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.TerminalSize;
-import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.model.Affinity;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConfigReference;
@@ -45,6 +44,7 @@ import io.swarm4j.model.SoftConstraint;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.TopologyLimit;
 import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.store.State;
@@ -491,7 +491,7 @@ final class RestrictedFields {
     } else if (value instanceof Enum<?> constant) {
       return constant.name().toLowerCase(Locale.ROOT);
     } else if (value instanceof Duration duration) {
-      return Sentences.span(duration);
+      return Durations.rounded(duration);
     } else if (value instanceof Record record
         && record.toString().startsWith(record.getClass().getSimpleName() + "[")) {
       return FieldRules.values(record)

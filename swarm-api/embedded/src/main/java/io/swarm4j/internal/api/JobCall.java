@@ -6,7 +6,6 @@ import io.swarm4j.assembly.internal.RequestReceipts;
 import io.swarm4j.assembly.internal.RetryGuard;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.workers.DeclaredServices;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
@@ -29,6 +28,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -284,7 +284,7 @@ final class JobCall {
     }
     current.step = Step.WAITING;
     if (failure != null) {
-      Throwable cause = Waiting.cause(failure);
+      Throwable cause = Failures.cause(failure);
       if (cause instanceof UnavailableException && !(cause instanceof OutcomeUnknownException)) {
         obstacle = String.valueOf(cause.getMessage());
         loop.schedule(RETRY, this::request);

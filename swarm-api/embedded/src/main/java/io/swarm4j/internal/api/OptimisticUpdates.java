@@ -2,12 +2,12 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.Provisional;
+import io.swarm4j.time.internal.Failures;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -106,7 +106,7 @@ public final class OptimisticUpdates {
         .whenComplete((value, failure) -> call.end(failure == null))
         .exceptionallyCompose(
             failure ->
-                Waiting.cause(failure) instanceof Outdated outdated
+                Failures.cause(failure) instanceof Outdated outdated
                     ? attempt(context, update, (S) outdated.present, conflicts + 1)
                     : CompletableFuture.failedFuture(failure));
   }

@@ -2,8 +2,8 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.Logs;
 import io.swarm4j.internal.Waiting;
-import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.stream.LogEntry;
 import io.swarm4j.stream.LogGap;
 import io.swarm4j.stream.LogReceiver;
@@ -105,7 +105,7 @@ final class QueuedLogs implements Logs, LogReceiver {
     if (waiting.time() instanceof VirtualTime virtual
         && !virtual.runUntil(this::isReady, VIRTUAL_LIMIT)) {
       throw new UnavailableException(
-          "no line came within " + Sentences.span(VIRTUAL_LIMIT) + " of virtual time");
+          "no line came within " + Durations.rounded(VIRTUAL_LIMIT) + " of virtual time");
     }
     lock.lock();
     try {

@@ -12,7 +12,6 @@ import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.SwarmOptions;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.records.RecordsApi;
 import io.swarm4j.internal.records.TransactCall;
 import io.swarm4j.model.ConflictException;
@@ -32,6 +31,7 @@ import io.swarm4j.sim.internal.RegisterClient;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Failures;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,7 +112,7 @@ public final class Registers implements RegisterClient {
   }
 
   private static Result failed(Throwable failure) {
-    Throwable cause = Waiting.cause(failure);
+    Throwable cause = Failures.cause(failure);
     if (cause instanceof UnavailableException) {
       return Result.UNKNOWN;
     } else if (cause instanceof NotFoundException || cause instanceof ConflictException) {

@@ -13,7 +13,6 @@ import io.swarm4j.compose.Warning;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
-import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.internal.explain.Tally;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Names;
@@ -26,6 +25,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
@@ -191,7 +191,7 @@ public record StacksApi(Host host) implements Stacks {
           "tasks of stack "
               + removal.stack()
               + " have not ended within "
-              + Sentences.span(REMOVAL_LIMIT)
+              + Durations.rounded(REMOVAL_LIMIT)
               + "; remove the stack again to continue");
     }
     host.stackWarnings().remove(removal.stack());

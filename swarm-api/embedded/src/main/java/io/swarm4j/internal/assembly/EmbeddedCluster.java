@@ -25,7 +25,6 @@ import io.swarm4j.internal.Uninterruptibly;
 import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.api.UsageApi;
-import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.internal.faults.FaultInjection;
 import io.swarm4j.internal.faults.NodePower;
 import io.swarm4j.internal.network.EmbeddedNetwork;
@@ -41,6 +40,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.LoopbackHome;
@@ -407,7 +407,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (!ready) {
       throw new UnavailableException(
           "nodes did not become ready within "
-              + Sentences.span(options.startTimeout())
+              + Durations.rounded(options.startTimeout())
               + ": "
               + localNodes.keySet().stream()
                   .map(this::notReadyReason)

@@ -12,7 +12,6 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.SwarmOptions;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.api.JobsApi;
 import io.swarm4j.internal.records.RecordsApi;
 import io.swarm4j.internal.records.TransactCall;
@@ -22,6 +21,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Failures;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -184,7 +184,7 @@ public final class StoryCallers implements SimulatedCallers {
           result.whenComplete(
               (value, failure) -> {
                 if (failure != null) {
-                  invariants.failed(id, Waiting.cause(failure));
+                  invariants.failed(id, Failures.cause(failure));
                 }
               });
     }

@@ -1,8 +1,6 @@
 package io.swarm4j.internal.explain;
 
-import io.swarm4j.model.Amounts;
 import io.swarm4j.model.TaskState;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
@@ -59,16 +57,5 @@ public final class Sentences {
       case SHUTDOWN, REMOVE -> one ? "was stopped" : "were stopped";
       case ORPHANED -> one ? "was lost" : "were lost";
     };
-  }
-
-  /**
-   * Formats a duration, for example as {@code 0.5 s}, {@code 90 s}, {@code 10 min} or {@code 3 h}.
-   */
-  public static String span(Duration span) {
-    if (span.toSeconds() > 120) {
-      return span.toMinutes() <= 120 ? span.toMinutes() + " min" : span.toHours() + " h";
-    }
-    return (span.toSeconds() < 10 ? Amounts.decimal(span.toMillis() / 1e3) : span.toSeconds())
-        + " s";
   }
 }

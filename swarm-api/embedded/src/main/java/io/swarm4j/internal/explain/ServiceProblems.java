@@ -10,6 +10,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
@@ -106,7 +107,7 @@ public final class ServiceProblems {
           add(task, superseded(task));
         } else if (!proven) {
           Duration life = Duration.between(task.meta().updatedAt(), now);
-          add(task, "it started only " + Sentences.span(life) + " ago");
+          add(task, "it started only " + Durations.rounded(life) + " ago");
         }
       }
     }

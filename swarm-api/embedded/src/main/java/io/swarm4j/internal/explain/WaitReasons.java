@@ -3,6 +3,7 @@ package io.swarm4j.internal.explain;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.volume.internal.VolumeHomes;
@@ -85,7 +86,7 @@ public final class WaitReasons {
   private String start(Instant due) {
     Duration wait = Duration.between(now, due);
     return "it starts "
-        + (wait.isNegative() || wait.isZero() ? "now" : "in " + Sentences.span(wait));
+        + (wait.isNegative() || wait.isZero() ? "now" : "in " + Durations.rounded(wait));
   }
 
   /** Returns the error of a task status, or its message if there is no error. */

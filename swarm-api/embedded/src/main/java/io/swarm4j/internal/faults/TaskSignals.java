@@ -4,6 +4,7 @@ import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.time.internal.Failures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -75,7 +76,7 @@ final class TaskSignals {
                         .signal(signal)
                         .handle(
                             (done, failure) ->
-                                failure == null ? "" : "" + Waiting.cause(failure).getMessage())
+                                failure == null ? "" : "" + Failures.cause(failure).getMessage())
                         .toCompletableFuture())
             .toList();
     return sent.stream()

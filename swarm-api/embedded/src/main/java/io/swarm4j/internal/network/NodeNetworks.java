@@ -4,8 +4,8 @@ import io.swarm4j.Diagnosis;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.PortProblem;
 import io.swarm4j.internal.admission.NetworkSurroundings;
-import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.FrontendPlan;
@@ -161,7 +161,7 @@ public final class NodeNetworks implements ManagerNetwork {
                               network,
                               intended,
                               List.of(),
-                              "no answer within " + Sentences.span(DIAGNOSIS_LIMIT))));
+                              "no answer within " + Durations.rounded(DIAGNOSIS_LIMIT))));
               all.add(one);
             });
     return CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))

@@ -16,7 +16,6 @@ import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.LeavingTasks;
 import io.swarm4j.internal.explain.PlacementModels;
-import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.internal.explain.Tally;
 import io.swarm4j.internal.network.EmbeddedNetwork;
 import io.swarm4j.internal.records.Receipts;
@@ -29,6 +28,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
@@ -201,7 +201,7 @@ public final class DryRun implements AutoCloseable {
     return (tasks == 1 ? "one task cannot" : tasks + " tasks cannot")
         + " leave and would be stopped after "
         + (drained || tasks == 1 ? "" : "at least ")
-        + Sentences.span(limit);
+        + Durations.rounded(limit);
   }
 
   private Node node(NodeId id) {

@@ -4,7 +4,6 @@ import io.swarm4j.Controller;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.api.EndlessWatch;
 import io.swarm4j.internal.records.ControllerFeedback.Cause;
 import io.swarm4j.internal.records.ControllerFeedback.Effect;
@@ -20,6 +19,7 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Backoff;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.OpenOperations;
 import java.time.Duration;
 import java.util.HashMap;
@@ -240,7 +240,7 @@ final class ControllerTerm {
         }
       } else {
         delay = backoff.next();
-        reportFailure(Waiting.cause(failure));
+        reportFailure(Failures.cause(failure));
       }
       proceed(delay);
     }

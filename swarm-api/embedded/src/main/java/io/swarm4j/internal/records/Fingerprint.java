@@ -1,11 +1,11 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.store.codec.RecordCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -18,16 +18,8 @@ final class Fingerprint {
   private static final RecordCodec CODEC = RecordCodec.create();
   private static final int BYTES = 16;
 
-  private final MessageDigest digest;
+  private final MessageDigest digest = Sha256.newDigest();
   private @Nullable Payload sealed;
-
-  Fingerprint() {
-    try {
-      digest = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every JVM has SHA-256", impossible);
-    }
-  }
 
   void add(String text) {
     add(text.getBytes(StandardCharsets.UTF_8));

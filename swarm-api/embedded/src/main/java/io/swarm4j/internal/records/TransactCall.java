@@ -5,7 +5,6 @@ import io.swarm4j.assembly.internal.Premise;
 import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.assembly.internal.RetryGuard;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.model.ConflictException;
@@ -17,6 +16,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Chance;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -195,7 +195,7 @@ public final class TransactCall {
         .whenComplete(
             (unchanged, unavailable) -> {
               if (unavailable != null) {
-                result.completeExceptionally(Waiting.cause(unavailable));
+                result.completeExceptionally(Failures.cause(unavailable));
               } else {
                 offLoop(unchanged ? () -> fail(failure) : () -> attempt(true));
               }
@@ -257,7 +257,7 @@ public final class TransactCall {
         .<Outcome>submit(pins -> tx -> write(tx, draft, pins, fingerprint, guard))
         .whenComplete(
             (outcome, failure) -> {
-              Throwable cause = failure == null ? null : Waiting.cause(failure);
+              Throwable cause = failure == null ? null : Failures.cause(failure);
               if (cause instanceof UnavailableException
                   && !(cause instanceof OutcomeUnknownException)
                   && !context.isExpired()

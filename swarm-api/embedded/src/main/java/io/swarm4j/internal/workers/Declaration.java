@@ -2,10 +2,9 @@ package io.swarm4j.internal.workers;
 
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.codec.RecordCodec;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -46,14 +45,9 @@ public record Declaration(ServiceSpec spec, String fingerprint) {
    */
   static Declaration decode(Payload encoded) {
     byte[] bytes = encoded.bytes();
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
-      return new Declaration(
-          CODEC.decode(ServiceSpec.class, bytes),
-          HexFormat.of().formatHex(digest, 0, FINGERPRINT_BYTES));
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return new Declaration(
+        CODEC.decode(ServiceSpec.class, bytes),
+        HexFormat.of().formatHex(Sha256.of(bytes), 0, FINGERPRINT_BYTES));
   }
 
   public static boolean isVersion(String text) {

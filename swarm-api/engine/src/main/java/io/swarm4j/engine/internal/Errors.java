@@ -3,13 +3,13 @@ package io.swarm4j.engine.internal;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.MalformedRequestException;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.internal.Failures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +23,7 @@ public final class Errors {
    * Converts an exception to an error response with the status and message that Docker would send.
    */
   public static Response response(Throwable failure) {
-    Throwable cause = Waiting.cause(failure);
+    Throwable cause = Failures.cause(failure);
     if (cause instanceof ApiException refused) {
       return of(refused.status(), text(cause));
     } else if (cause instanceof MalformedRequestException malformed) {

@@ -1,11 +1,8 @@
 package io.swarm4j.engine.json;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.swarm4j.model.internal.Sha256;
 import java.util.HexFormat;
 
 /**
@@ -59,11 +56,6 @@ public final class Digests {
   }
 
   private static String digest(String text) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8));
-      return HexFormat.of().formatHex(digest);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new AssertionError("every Java platform has SHA-256", impossible);
-    }
+    return HexFormat.of().formatHex(Sha256.of(text));
   }
 }

@@ -19,11 +19,11 @@ import io.swarm4j.engine.internal.ApiVersion;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Failures;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;
@@ -289,7 +289,7 @@ public final class LocalEngine implements AutoCloseable {
 
   /** Returns whether a request to the engine failed because of a read timeout. */
   public static boolean isTimeout(Throwable failure) {
-    return Waiting.cause(failure).getCause() instanceof ReadTimeoutException;
+    return Failures.cause(failure).getCause() instanceof ReadTimeoutException;
   }
 
   /**
@@ -364,13 +364,13 @@ public final class LocalEngine implements AutoCloseable {
   public static <T> CompletionStage<T> orIfUnreachable(CompletionStage<T> told, T instead) {
     return told.exceptionally(
         failure -> {
-          if (Waiting.cause(failure) instanceof UnavailableException silent) {
+          if (Failures.cause(failure) instanceof UnavailableException silent) {
             LOG.warn(
                 "a response omits the data of this node's container engine: {}",
                 silent.getMessage());
             return instead;
           }
-          throw new CompletionException(Waiting.cause(failure));
+          throw new CompletionException(Failures.cause(failure));
         });
   }
 

@@ -13,9 +13,9 @@ import io.swarm4j.engine.internal.callers.TenantRegistries;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.internal.ServiceLogins;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.internal.Failures;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -102,7 +102,7 @@ record DistributionRoute(Access access) {
                 + access.seat().hostname()
                 + " in time; check that the registry is running and reachable from the node, or"
                 + " deploy with --no-resolve-image")
-        : Waiting.cause(failure);
+        : Failures.cause(failure);
   }
 
   private static ApiException notLookedUp(String name) {

@@ -21,7 +21,6 @@ import io.swarm4j.engine.json.Fields;
 import io.swarm4j.engine.json.FilterJson;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.NetworkJson;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.BuiltInNetworks;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
@@ -32,6 +31,7 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.network.ipam.PoolUsage;
 import io.swarm4j.store.View;
+import io.swarm4j.time.internal.Failures;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -318,10 +318,10 @@ public final class NetworkRoutes {
         .thenApply(done -> removed.add(network.name()))
         .exceptionally(
             failure -> {
-              if (Waiting.cause(failure) instanceof ConflictException) {
+              if (Failures.cause(failure) instanceof ConflictException) {
                 return removed;
               }
-              throw new CompletionException(Waiting.cause(failure));
+              throw new CompletionException(Failures.cause(failure));
             });
   }
 }

@@ -15,12 +15,12 @@ import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.json.ClusterJson;
 import io.swarm4j.engine.json.Json;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.View;
+import io.swarm4j.time.internal.Failures;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -94,7 +94,7 @@ public final class SystemRoutes {
                 Json.append(
                     ours,
                     "Warnings",
-                    Json.array().add("WARNING: " + Waiting.cause(silent).getMessage())))
+                    Json.array().add("WARNING: " + Failures.cause(silent).getMessage())))
         .thenApply(Answers::json);
   }
 

@@ -17,8 +17,8 @@ import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.internal.TaskContainers;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.json.Json;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.List;
 import java.util.Map;
@@ -260,10 +260,10 @@ public final class VolumeRoutes {
         .thenApply(done -> done ? removed.add(name) : removed)
         .exceptionally(
             failure -> {
-              if (Waiting.cause(failure) instanceof ConflictException) {
+              if (Failures.cause(failure) instanceof ConflictException) {
                 return removed;
               }
-              throw new CompletionException(Waiting.cause(failure));
+              throw new CompletionException(Failures.cause(failure));
             });
   }
 }
