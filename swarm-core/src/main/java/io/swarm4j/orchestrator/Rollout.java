@@ -41,9 +41,10 @@ import org.jspecify.annotations.Nullable;
  * for a replacement that cannot be scheduled. Only a new task that terminates on its own counts as
  * a failure, not a task that has to move.
  *
- * <p>This class owns the queue of slots, the replacements in progress and the failure counts. None
- * of these is stored, so the {@link Updater} of a new leader creates a new instance from the state.
- * It is confined to the leader's loop, and starts no further replacements after {@link #stop}.
+ * <p>This class owns its {@link RolloutPhase}, the queue of slots, the replacements in progress and
+ * the failure counts. None of these is stored, so the {@link Updater} of a new leader creates a new
+ * instance from the state. It is confined to the leader's loop, and starts no further replacements
+ * after {@link #stop}.
  */
 final class Rollout {
   private static final Duration BEYOND_DELAY = Duration.ofSeconds(1);
@@ -76,17 +77,13 @@ final class Rollout {
   private final Set<SlotKey> retried = new HashSet<>();
 
   private int busy;
-  private boolean stopped;
-  private boolean settling;
-  private boolean finishing;
+  private RolloutPhase phase = RolloutPhase.REPLACING;
 
-  /**
-   * Whether the roll-out is only waiting for the first task with the new spec to run. The roll-out
-   * has then already processed every replica of the service.
-   */
-  private boolean unproven;
+  /** Whether a call of {@link #giveUp} is scheduled. The timer can outlast a change of phase. */
+  private boolean giveUpScheduled;
 
-  private boolean ran;
+  /** Whether a task with the new spec has run. The task may have been deleted since. */
+  private boolean newSpecHasRun;
 
   private Instant lastProgress;
 
@@ -194,11 +191,15 @@ final class Rollout {
 
   /** Stops the roll-out without reporting a result. */
   void stop() {
-    stopped = true;
+    phase = RolloutPhase.ENDED;
+  }
+
+  private boolean hasEnded() {
+    return phase == RolloutPhase.ENDED;
   }
 
   boolean mayStartAnother() {
-    return !stopped
+    return !hasEnded()
         && !waiting.isEmpty()
         && (policy.parallelism() == 0 || busy < policy.parallelism());
   }
@@ -235,7 +236,7 @@ final class Rollout {
       }
       replace(tx, present, waiting.remove());
     }
-    if (stopped || finishing) {
+    if (!phase.awaitsProgress()) {
       return;
     }
     reportUnschedulable(tx);
@@ -243,19 +244,19 @@ final class Rollout {
       return;
     }
     boolean proven = isProven(tx, present);
+    boolean wasUnproven = phase == RolloutPhase.UNPROVEN;
     if (!proven && tx.tasksOf(service).stream().noneMatch(Task::isDesiredAlive)) {
       // All new tasks have failed without running. Waits for the monitor period before failing the
       // roll-out, because the restart policy may still create more tasks.
-      if (!settling) {
-        settling = true;
+      if (!giveUpScheduled) {
+        giveUpScheduled = true;
         control.after(monitor(), this::giveUp);
       }
-    } else if (unproven == proven) {
+    } else if (wasUnproven == proven) {
       outcome.unproven(tx, this, !proven);
     }
-    unproven = !proven;
+    phase = phase.afterLastSlot(proven);
     if (proven) {
-      finishing = true;
       control.after(monitor(), this::finish);
     }
   }
@@ -266,14 +267,14 @@ final class Rollout {
    * because no task with the new spec should be running or has terminated on its own.
    */
   private boolean isProven(Transaction tx, Service present) {
-    ran = ran || RolloutProof.hasAnyRun(tx, present);
-    return ran || !RolloutProof.hasAnyTried(tx, present);
+    newSpecHasRun = newSpecHasRun || RolloutProof.hasAnyRun(tx, present);
+    return newSpecHasRun || !RolloutProof.hasAnyTried(tx, present);
   }
 
   private void giveUp(Transaction tx) {
-    settling = false;
+    giveUpScheduled = false;
     Service present = tx.service(service);
-    if (stopped || present == null || !areAllSlotsDone()) {
+    if (hasEnded() || present == null || !areAllSlotsDone()) {
       return;
     }
     if (isProven(tx, present) || tx.tasksOf(service).stream().anyMatch(Task::isDesiredAlive)) {
@@ -292,7 +293,7 @@ final class Rollout {
     if (busy == 0 && !mayStartAnother()) {
       held.addAll(unschedulable);
     }
-    if (!stopped && !held.equals(reportedUnschedulable)) {
+    if (!hasEnded() && !held.equals(reportedUnschedulable)) {
       reportedUnschedulable = Set.copyOf(held);
       outcome.waits(tx, this, held);
     }
@@ -335,18 +336,18 @@ final class Rollout {
   }
 
   private void finish(Transaction tx) {
-    finishing = false;
     Service present = tx.service(service);
-    if (stopped || !areAllSlotsDone()) {
+    if (hasEnded()) {
       return;
     }
-    if (present != null && !isProven(tx, present)) {
+    boolean slotsDone = areAllSlotsDone();
+    phase = phase.afterMonitoring(slotsDone && (present == null || isProven(tx, present)));
+    if (hasEnded()) {
+      outcome.completed(tx, this);
+    } else if (slotsDone) {
       // Continues the roll-out, because it must not complete before a task of the new spec has run.
       // The service has gained such tasks since completion was scheduled, and none has run yet.
       step(tx);
-    } else {
-      stopped = true;
-      outcome.completed(tx, this);
     }
   }
 
@@ -455,7 +456,7 @@ final class Rollout {
   /** Updates the progress of the roll-out after a task of its service has changed. */
   void taskChanged(Transaction tx, Task task) {
     followReplacement(tx, task);
-    if (unproven && (!task.isDesiredAlive() || RolloutProof.hasRun(task))) {
+    if (phase == RolloutPhase.UNPROVEN && (!task.isDesiredAlive() || RolloutProof.hasRun(task))) {
       step(tx);
     }
   }
@@ -538,7 +539,7 @@ final class Rollout {
   private void ended(Transaction tx, Replacement replacement, Task task) {
     if (isMonitored(replacement)
         && failures.merge(replacement.slot, 1, Integer::sum) == 1
-        && !stopped
+        && !hasEnded()
         && watchesFailures()
         && failedTooOften()) {
       fail(tx, "failure or early termination of task " + task.id());
@@ -563,7 +564,7 @@ final class Rollout {
       control.after(
           restart.backoff().delay(restart.delay(), attempts),
           later -> {
-            if (retried.remove(slot) && !stopped) {
+            if (retried.remove(slot) && !hasEnded()) {
               waiting.add(slot);
               step(later);
             }
@@ -581,7 +582,7 @@ final class Rollout {
   }
 
   private void fail(Transaction tx, String cause) {
-    stopped = true;
+    stop();
     outcome.failed(tx, this, cause);
   }
 
@@ -637,7 +638,7 @@ final class Rollout {
   }
 
   private void checkProgress(Transaction tx, Duration deadline) {
-    if (stopped || finishing || !deadline.equals(policy.progressDeadline())) {
+    if (!phase.awaitsProgress() || !deadline.equals(policy.progressDeadline())) {
       return;
     }
     Duration idle = Duration.between(ClockSteps.adjust(control, lastProgress), tx.now());
