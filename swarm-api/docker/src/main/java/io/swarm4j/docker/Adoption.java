@@ -29,12 +29,14 @@ final class Adoption {
   private static final List<String> WORTH_KEEPING = List.of("running", "paused", "exited");
 
   private final DockerRuntime runtime;
+  private final ContainerTools tools;
   private final Map<String, DockerContainer> adopted = new LinkedHashMap<>();
   private final Map<TaskId, GuestContainer> guests = new LinkedHashMap<>();
   private final Map<String, CompletionStage<Void>> removals = new LinkedHashMap<>();
 
   Adoption(DockerRuntime runtime) {
     this.runtime = runtime;
+    this.tools = runtime.tools();
   }
 
   /**
@@ -44,10 +46,10 @@ final class Adoption {
    */
   Adoption scanContainers() {
     Set<TaskId> kept = new HashSet<>(runtime.tasks());
-    for (Container found : runtime.onEngine().all()) {
-      TaskId task = runtime.onEngine().task(found).orElse(null);
+    for (Container found : tools.onEngine().all()) {
+      TaskId task = tools.onEngine().task(found).orElse(null);
       if (task != null && found.getMounts() != null) {
-        runtime.files().found(task, sources(found));
+        tools.files().found(task, sources(found));
       }
       if (task == null) {
         Optional.ofNullable(GuestLabels.task(found.getLabels()))
@@ -62,12 +64,12 @@ final class Adoption {
         kept.add(task);
       } else {
         String name = ContainerNames.shown(found.getNames()[0]);
-        removals.put(found.getId(), runtime.removals().remove(found.getId(), task, name).tried());
+        removals.put(found.getId(), tools.removals().remove(found.getId(), task, name).tried());
       }
     }
-    if (runtime.kernel() != null) {
-      new GuestEndpoints(runtime.engine())
-          .added(found -> runtime.onEngine().task(found).isPresent())
+    if (tools.kernel() != null) {
+      new GuestEndpoints(tools.engine())
+          .added(found -> tools.onEngine().task(found).isPresent())
           .forEach(this::takeGuest);
     }
     return this;
@@ -82,7 +84,7 @@ final class Adoption {
    * removals, because the engine cannot remove a network that still has a container.
    */
   private boolean cleanUp() {
-    runtime.cleanup().keepOnly(runtime.tasks());
+    tools.cleanup().keepOnly(runtime.tasks());
     return true;
   }
 
@@ -101,7 +103,7 @@ final class Adoption {
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(all)
-        .thenCompose(tried -> runtime.work().call(this::cleanUp))
+        .thenCompose(tried -> tools.work().call(this::cleanUp))
         .thenApply(
             clean ->
                 Stream.<io.swarm4j.agent.Container>concat(
@@ -111,23 +113,22 @@ final class Adoption {
 
   private boolean adopt(TaskId task, String id) {
     try {
-      InspectContainerResponse found = runtime.onEngine().inspect(id);
+      InspectContainerResponse found = tools.onEngine().inspect(id);
       String status = Objects.requireNonNullElse(found.getState().getStatus(), "");
       if (!WORTH_KEEPING.contains(status)) {
         return false;
       }
-      if (runtime.onEngine().hasDeadSocket(found)) {
+      if (tools.onEngine().hasDeadSocket(found)) {
         LOG.info(
             "container={} will be replaced because the API socket that it mounts was closed when"
                 + " the node stopped",
             found.getName());
         return false;
       }
-      DockerContainer container = new DockerContainer(task, found, runtime);
-      runtime.adopted(id, container);
+      DockerContainer container = runtime.adopt(task, found);
       adopted.put(id, container);
       Integer pid = found.getState().getPid();
-      runtime
+      tools
           .networking()
           .adopted(task, pid == null ? 0 : pid, found.getNetworkSettings().getNetworks().keySet());
       container.poll();

@@ -34,7 +34,7 @@ final class ContainerLogReading implements AutoCloseable {
    */
   private static final Duration SILENCE = Duration.ofMillis(200);
 
-  private final DockerRuntime runtime;
+  private final ContainerTools tools;
   private final Source source;
   private final LogOptions options;
   private final LogSink sink;
@@ -68,8 +68,8 @@ final class ContainerLogReading implements AutoCloseable {
     CompletionStage<Boolean> runs();
   }
 
-  ContainerLogReading(DockerRuntime runtime, Source source, LogOptions options, LogSink sink) {
-    this.runtime = runtime;
+  ContainerLogReading(ContainerTools tools, Source source, LogOptions options, LogSink sink) {
+    this.tools = tools;
     this.source = source;
     this.options = options;
     this.sink = sink;
@@ -86,7 +86,7 @@ final class ContainerLogReading implements AutoCloseable {
       run(command(options.follow()).withTailAll(), new All());
     } else {
       if (options.tail() == 0) {
-        position.startAt(runtime.loop().now());
+        position.startAt(tools.loop().now());
       }
       run(command(options.follow()).withTail(options.tail()), new All());
     }
@@ -111,12 +111,12 @@ final class ContainerLogReading implements AutoCloseable {
       progressed = false;
       backoff.reset();
     }
-    next = runtime.loop().schedule(backoff.next(), this::resume);
+    next = tools.loop().schedule(backoff.next(), this::resume);
   }
 
   private LogContainerCmd command(boolean follow) {
     LogContainerCmd command =
-        runtime
+        tools
             .engine()
             .streams()
             .logContainerCmd(source.id())
@@ -171,7 +171,7 @@ final class ContainerLogReading implements AutoCloseable {
    * is unreachable or the container is still running, and otherwise runs {@code atEnd}.
    */
   private void after(@Nullable Throwable cause, Runnable atEnd) {
-    if (runtime.isReleased()) {
+    if (tools.released().getAsBoolean()) {
       atEnd.run();
     } else if (cause != null && EngineFailures.isOutage(cause)) {
       resumeLater();
@@ -183,7 +183,7 @@ final class ContainerLogReading implements AutoCloseable {
                 if (Boolean.TRUE.equals(runs)) {
                   resumeLater();
                 } else {
-                  runtime.work().execute(atEnd);
+                  tools.work().execute(atEnd);
                 }
               });
     } else {
@@ -199,14 +199,14 @@ final class ContainerLogReading implements AutoCloseable {
     private Timer silence = Timer.NONE;
 
     All() {
-      super(runtime.engine().isPodman());
+      super(tools.engine().isPodman());
     }
 
     @Override
     void mayBeAtLineEnd() {
       if (options.follow()) {
         silence.cancel();
-        silence = runtime.loop().schedule(SILENCE, () -> runtime.work().execute(this::endLines));
+        silence = tools.loop().schedule(SILENCE, () -> tools.work().execute(this::endLines));
       }
     }
 
@@ -243,7 +243,7 @@ final class ContainerLogReading implements AutoCloseable {
     private final Deque<Line> last = new ArrayDeque<>();
 
     LastLines() {
-      super(runtime.engine().isPodman());
+      super(tools.engine().isPodman());
     }
 
     @Override

@@ -31,7 +31,7 @@ final class ContainerProbes {
   // The number of bytes of a probe's output that are kept, as in Docker.
   private static final int MAX_OUTPUT = 4096;
 
-  private final DockerRuntime runtime;
+  private final ContainerTools tools;
   private final @Nullable TaskContext context;
   private final Supplier<String> id;
   private final Supplier<@Nullable Ip> address;
@@ -47,11 +47,11 @@ final class ContainerProbes {
    *     there is none
    */
   ContainerProbes(
-      DockerRuntime runtime,
+      ContainerTools tools,
       @Nullable TaskContext context,
       Supplier<String> id,
       Supplier<@Nullable Ip> address) {
-    this.runtime = runtime;
+    this.tools = tools;
     this.context = context;
     this.id = id;
     this.address = address;
@@ -79,7 +79,7 @@ final class ContainerProbes {
    */
   Interaction connect(int port, ExecStreams streams) throws IOException {
     return TaskConnection.open(
-        source(), new InetSocketAddress(reachedAt(), port), streams, runtime.work());
+        source(), new InetSocketAddress(reachedAt(), port), streams, tools.work());
   }
 
   /**
@@ -92,7 +92,7 @@ final class ContainerProbes {
    */
   private @Nullable InetAddress source() throws SocketException {
     Ip known = address.get();
-    KernelNetworking kernel = runtime.kernel();
+    KernelNetworking kernel = tools.kernel();
     if (known == null || kernel == null) {
       return null;
     }
@@ -128,7 +128,7 @@ final class ContainerProbes {
     ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, output);
     ExecSpec spec = ExecSpec.builder().command(words).build();
     EngineCommand command =
-        EngineCommand.start(runtime.engine(), runtime.work(), id.get(), spec, streams);
+        EngineCommand.start(tools.engine(), tools.work(), id.get(), spec, streams);
     try (command) {
       int code = command.exit().toCompletableFuture().get();
       int length = Math.min(output.size(), MAX_OUTPUT);
@@ -138,7 +138,7 @@ final class ContainerProbes {
   }
 
   private ProbeResult callback(String callback) throws Exception {
-    HealthCallback found = runtime.callback(callback);
+    HealthCallback found = tools.callbacks().get(callback);
     if (found == null || context == null) {
       String text =
           "no health callback is registered under the name "

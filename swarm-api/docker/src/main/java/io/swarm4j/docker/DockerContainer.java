@@ -12,7 +12,10 @@ import io.swarm4j.agent.ProcessTable;
 import io.swarm4j.agent.SteppedContainer;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.LastUsage;
+import io.swarm4j.docker.ContainerLifecycle.Ending;
+import io.swarm4j.docker.ContainerLifecycle.Progress;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
@@ -30,7 +33,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs one task as a container on a Docker or Podman engine.
  *
- * <p>This class holds the container's id, its image and address, and whether it has exited. {@link
+ * <p>This class holds the container's id, its image and its {@link ContainerLifecycle}. {@link
  * SteppedContainer} orders the lifecycle steps on the runtime's loop. Each step calls the engine on
  * a worker thread, and engine events arrive on yet another thread, so the shared fields are
  * volatile or atomic.
@@ -55,31 +57,48 @@ final class DockerContainer extends SteppedContainer {
   private static final int KILLED = 137;
   private static final int MAX_RECREATIONS = 2;
 
-  private final DockerRuntime runtime;
+  private final ContainerTools tools;
+  private final Registry registry;
+  private final ContainerLifecycle lifecycle;
   private final String name;
   private final @Nullable TaskContext context;
   private final CompletableFuture<Optional<String>> readable = new CompletableFuture<>();
-  private final AtomicBoolean ended = new AtomicBoolean();
   private final AtomicInteger pendingInspections = new AtomicInteger();
   private final EngineHealth health = new EngineHealth();
   private final ContainerProbes probes;
   private final LastUsage lastUsage = new LastUsage();
-  private volatile @Nullable ContainerMeter meter;
   private volatile @Nullable String id;
-  private volatile boolean abandoned;
-  private volatile boolean creating;
-  // Whether an attempt has been made to start the container. Only one thread uses this field.
-  private boolean startTried;
-  private volatile boolean awaitsStart;
   private volatile @Nullable AutoCloseable pull;
   private volatile @Nullable InspectImageResponse image;
-  private volatile @Nullable Ip address;
   private volatile Consumer<Reason> progress = reason -> {};
-  private volatile boolean terminal;
-  private volatile boolean openStdin;
-  private volatile boolean exclusive = true;
-  private volatile boolean askedToEnd;
-  private volatile String stopSignal = DEFAULT_SIGNAL;
+  private volatile Details details = Details.UNKNOWN;
+
+  /** Keeps track of the containers of a runtime, so that the engine's events reach them. */
+  interface Registry {
+    void created(String id, DockerContainer container);
+
+    /** Forgets an id whose container has disappeared before its start, and is created again. */
+    void forget(String id);
+
+    /** Releases the files and networks of a task whose container is gone. This method blocks. */
+    void removed(DockerContainer container, @Nullable String id);
+  }
+
+  /**
+   * The results of the inspection that follows the start.
+   *
+   * @param exclusive whether the container holds a host port or a fixed address that the next task
+   *     may need
+   */
+  private record Details(
+      @Nullable Ip address,
+      boolean terminal,
+      boolean openStdin,
+      boolean exclusive,
+      String stopSignal,
+      @Nullable ContainerMeter meter) {
+    static final Details UNKNOWN = new Details(null, false, false, true, DEFAULT_SIGNAL, null);
+  }
 
   /**
    * Gives a log reader access to this container. The engine may end a log stream while the
@@ -94,36 +113,40 @@ final class DockerContainer extends SteppedContainer {
 
         @Override
         public CompletionStage<Boolean> runs() {
-          return ended.get()
+          return lifecycle.hasEnded()
               ? CompletableFuture.completedFuture(false)
-              : runtime
+              : tools
                   .inspections()
                   .getRetryingServerErrors(
                       "the inspection of container " + containerName(),
-                      () -> EngineContainers.runs(runtime.onEngine().inspect(knownId())),
-                      () -> !ended.get());
+                      () -> EngineContainers.runs(tools.onEngine().inspect(knownId())),
+                      () -> !lifecycle.hasEnded());
         }
       };
 
   /** Creates the object for a new task, whose container does not exist yet. */
-  DockerContainer(TaskContext context, DockerRuntime runtime) {
-    super(context.task().id(), context.name(), runtime.loop());
-    this.runtime = runtime;
+  DockerContainer(TaskContext context, ContainerTools tools, Registry registry) {
+    super(context.task().id(), context.name(), tools.loop());
+    this.tools = tools;
+    this.registry = registry;
     this.name = context.name();
     this.context = context;
-    this.awaitsStart = true;
-    this.probes = new ContainerProbes(runtime, context, this::knownId, () -> address);
+    this.lifecycle = new ContainerLifecycle(Progress.PULLING);
+    this.probes = new ContainerProbes(tools, context, this::knownId, () -> details.address());
     exit().whenComplete((exit, failure) -> readable.complete(Optional.empty()));
     exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
   }
 
   /** Adopts a running or exited container from a previous run of the node. */
-  DockerContainer(TaskId task, InspectContainerResponse found, DockerRuntime runtime) {
-    super(task, found.getName(), runtime.loop());
-    this.runtime = runtime;
+  DockerContainer(
+      TaskId task, InspectContainerResponse found, ContainerTools tools, Registry registry) {
+    super(task, found.getName(), tools.loop());
+    this.tools = tools;
+    this.registry = registry;
     this.name = found.getName();
     this.context = null;
-    this.probes = new ContainerProbes(runtime, null, this::knownId, () -> address);
+    this.lifecycle = new ContainerLifecycle(Progress.STARTED);
+    this.probes = new ContainerProbes(tools, null, this::knownId, () -> details.address());
     this.id = found.getId();
     readable.complete(Optional.of(found.getId()));
     Map<String, String> labels = found.getConfig().getLabels();
@@ -139,7 +162,7 @@ final class DockerContainer extends SteppedContainer {
    */
   private void forgetFilesIf(boolean neverStarts) {
     if (neverStarts) {
-      runtime.work().execute(() -> runtime.cleanup().ended(task()));
+      tools.work().execute(() -> tools.cleanup().ended(task()));
     }
   }
 
@@ -162,7 +185,7 @@ final class DockerContainer extends SteppedContainer {
 
   @Override
   protected CompletionStage<Void> doPrepare() {
-    return runtime
+    return tools
         .work()
         .<Void>call(
             () -> {
@@ -172,36 +195,42 @@ final class DockerContainer extends SteppedContainer {
   }
 
   private void prepareNow(TaskContext task) throws InterruptedException {
-    image =
-        runtime
-            .retrying()
-            .get(
-                () -> runtime.ensureImage(task, progress, cancel -> pull = cancel),
-                () -> !abandoned);
+    image = tools.retrying().get(() -> ensureImage(task), () -> !lifecycle.isAbandoned());
     pull = null;
-    if (abandoned) {
+    if (lifecycle.isAbandoned()) {
       // Skips creating the container, because the task has been stopped and no caller is waiting
       // for it.
       return;
     }
-    creating = true;
+    lifecycle.creating();
     try {
-      String made = runtime.retrying().get(() -> runtime.onEngine().create(task), () -> !abandoned);
+      String made =
+          tools.retrying().get(() -> tools.onEngine().create(task), () -> !lifecycle.isAbandoned());
       id = made;
-      runtime.created(made, this);
+      registry.created(made, this);
     } catch (RuntimeException failure) {
-      runtime.startFailures().failed(task.task().serviceId(), failure);
+      tools.startFailures().failed(task.task().serviceId(), failure);
       throw failure;
     } finally {
-      if (id == null || abandoned) {
-        runtime.cleanup().ended(task());
+      if (id == null || lifecycle.isAbandoned()) {
+        tools.cleanup().ended(task());
       }
+    }
+  }
+
+  private InspectImageResponse ensureImage(TaskContext task) {
+    try {
+      return tools.images().ensure(task, progress, cancel -> pull = cancel);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new TaskFailure(
+          new Reason.Stopped("interrupted"), "the image pull was interrupted", stop);
     }
   }
 
   @Override
   protected void abandonPreparation() {
-    abandoned = true;
+    lifecycle.abandon();
     AutoCloseable running = pull;
     if (running != null) {
       try {
@@ -214,20 +243,20 @@ final class DockerContainer extends SteppedContainer {
 
   @Override
   protected CompletionStage<ContainerStatus> doStart() {
-    return runtime.work().call(this::startNow);
+    return tools.work().call(this::startNow);
   }
 
   private ContainerStatus startNow() throws InterruptedException {
     InspectContainerResponse found;
     try {
-      RuntimeException refusal = runtime.retrying().get(this::startOnce).orElse(null);
+      RuntimeException refusal = tools.retrying().get(this::startOnce).orElse(null);
       for (int i = 0;
           i < MAX_RECREATIONS && refusal != null && EngineFailures.isRemoved(refusal);
           i++) {
         recreate(refusal);
-        refusal = runtime.retrying().get(this::startOnce).orElse(null);
+        refusal = tools.retrying().get(this::startOnce).orElse(null);
       }
-      awaitsStart = false;
+      lifecycle.started();
       found = inspected();
       if (refusal != null && isCreatedOnly(found)) {
         throw refusal;
@@ -236,10 +265,10 @@ final class DockerContainer extends SteppedContainer {
       // has started.
       readable.complete(Optional.of(found.getId()));
     } catch (RuntimeException failure) {
-      runtime.startFailures().failed(requireContext().task().serviceId(), failure);
-      throw runtime.ends().startFailed(failure, image);
+      tools.startFailures().failed(requireContext().task().serviceId(), failure);
+      throw tools.ends().startFailed(failure, image);
     }
-    runtime.startFailures().reset();
+    tools.startFailures().reset();
     Integer pid = found.getState().getPid();
     if (pid != null && pid > 0) {
       TaskContext task = requireContext();
@@ -247,11 +276,11 @@ final class DockerContainer extends SteppedContainer {
           // Skips a predefined network such as "host", which belongs to the node and must never be
           // reconfigured.
           == null) {
-        runtime.networking().started(task, pid);
+        tools.networking().started(task, pid);
       }
     }
     if (requireContext().service().mode().isJob()) {
-      LastUsage.follow(this, loop(), () -> !ended.get());
+      LastUsage.follow(this, loop(), () -> !lifecycle.hasEnded());
     }
     return status(found, requireContext().service().task().container().exposedPorts());
   }
@@ -267,8 +296,7 @@ final class DockerContainer extends SteppedContainer {
             + " started: {}",
         name,
         EngineFailures.text(refusal));
-    runtime.forget(knownId());
-    startTried = false;
+    registry.forget(knownId());
     prepareNow(requireContext()); // Also removes any leftover container of that name.
   }
 
@@ -279,12 +307,13 @@ final class DockerContainer extends SteppedContainer {
    * @return the engine's error, if it returned one. The container may be running despite the error
    */
   private Optional<RuntimeException> startOnce() {
-    if (startTried && !isCreatedOnly(runtime.onEngine().inspect(knownId()))) {
+    if (lifecycle.progress() == Progress.STARTING
+        && !isCreatedOnly(tools.onEngine().inspect(knownId()))) {
       return Optional.empty();
     }
-    startTried = true;
+    lifecycle.starting();
     try {
-      runtime.onEngine().start(knownId());
+      tools.onEngine().start(knownId());
       return Optional.empty();
     } catch (RuntimeException refusal) {
       if (EngineFailures.isOutage(refusal)) {
@@ -299,9 +328,10 @@ final class DockerContainer extends SteppedContainer {
   }
 
   private InspectContainerResponse inspected() throws InterruptedException {
-    return runtime
+    return tools
         .retrying()
-        .getRetryingServerErrors(() -> runtime.onEngine().inspect(knownId()), () -> !ended.get());
+        .getRetryingServerErrors(
+            () -> tools.onEngine().inspect(knownId()), () -> !lifecycle.hasEnded());
   }
 
   private ContainerStatus status(InspectContainerResponse found, List<Integer> declared) {
@@ -312,20 +342,21 @@ final class DockerContainer extends SteppedContainer {
         ports.add(port.getPort());
       }
     }
-    address = runtime.onEngine().address(found);
-    terminal = Boolean.TRUE.equals(found.getConfig().getTty());
-    openStdin = Boolean.TRUE.equals(found.getConfig().getStdinOpen());
-    exclusive = EngineContainers.isExclusive(found);
+    Ip address = tools.onEngine().address(found);
     String wanted = context == null ? null : context.service().task().container().stopSignal();
-    stopSignal = wanted == null ? stopSignal(found) : wanted;
     Integer pid = found.getState().getPid();
     boolean ownStack = !"host".equals(found.getHostConfig().getNetworkMode());
-    meter =
+    ContainerMeter meter =
         new ContainerMeter(
-            Path.of("/"),
-            found.getId(),
-            pid == null ? 0 : pid,
-            ownStack && runtime.kernel() != null);
+            Path.of("/"), found.getId(), pid == null ? 0 : pid, ownStack && tools.kernel() != null);
+    details =
+        new Details(
+            address,
+            Boolean.TRUE.equals(found.getConfig().getTty()),
+            Boolean.TRUE.equals(found.getConfig().getStdinOpen()),
+            EngineContainers.isExclusive(found),
+            wanted == null ? stopSignal(found) : wanted,
+            meter);
     boolean attached =
         context == null
             || context.task().attachments().stream()
@@ -349,8 +380,8 @@ final class DockerContainer extends SteppedContainer {
 
   @Override
   protected void askToEnd() {
-    askedToEnd = true;
-    send(stopSignal);
+    lifecycle.signal();
+    send(details.stopSignal());
   }
 
   @Override
@@ -359,18 +390,18 @@ final class DockerContainer extends SteppedContainer {
   }
 
   private void send(String signal) {
-    runtime
+    tools
         .signals()
         .getRetryingServerErrors(
             "the delivery of " + signal + " to " + containerName(),
             () -> {
               // Record the usage first, because the kernel discards it when the container exits.
-              Optional.ofNullable(meter)
+              Optional.ofNullable(details.meter())
                   .flatMap(ContainerMeter::fromFiles)
                   .ifPresent(lastUsage::note);
-              return runtime.onEngine().kill(knownId(), signal);
+              return tools.onEngine().kill(knownId(), signal);
             },
-            () -> !ended.get())
+            () -> !lifecycle.hasEnded())
         .whenComplete(
             (sent, failure) -> {
               if (failure != null) {
@@ -382,22 +413,22 @@ final class DockerContainer extends SteppedContainer {
 
   @Override
   public CompletionStage<Void> replaceFiles(List<TaskFile> files) {
-    return runtime
+    return tools
         .work()
         .<Void>call(
             () -> {
-              runtime.files().replace(task(), files);
+              tools.files().replace(task(), files);
               return null;
             });
   }
 
   @Override
   public CompletionStage<Void> signal(String signal) {
-    return runtime
+    return tools
         .work()
         .<Void>call(
             () -> {
-              runtime.retrying().get(() -> runtime.onEngine().kill(knownId(), "SIG" + signal));
+              tools.retrying().get(() -> tools.onEngine().kill(knownId(), "SIG" + signal));
               return null;
             });
   }
@@ -408,15 +439,15 @@ final class DockerContainer extends SteppedContainer {
         .thenCompose(
             found ->
                 found.isPresent()
-                    ? runtime.removals().remove(found.get(), task(), containerName()).gone()
+                    ? tools.removals().remove(found.get(), task(), containerName()).gone()
                     : CompletableFuture.completedFuture(null))
         .thenCompose(
             gone ->
-                runtime
+                tools
                     .work()
                     .<Void>call(
                         () -> {
-                          runtime.removed(this, id);
+                          registry.removed(this, id);
                           return null;
                         }));
   }
@@ -426,12 +457,12 @@ final class DockerContainer extends SteppedContainer {
    * create call was lost, this searches the engine, because the container may exist anyway.
    */
   private CompletionStage<Optional<String>> onEngine() {
-    return id == null && creating
-        ? runtime
+    return id == null && lifecycle.progress() != Progress.PULLING
+        ? tools
             .inspections()
             .getRetryingServerErrors(
                 "the search for container " + containerName(),
-                () -> runtime.onEngine().find(task()),
+                () -> tools.onEngine().find(task()),
                 () -> true)
         : CompletableFuture.completedFuture(Optional.ofNullable(id));
   }
@@ -454,10 +485,12 @@ final class DockerContainer extends SteppedContainer {
    * @param code the exit code, or null if the event did not include it
    */
   void died(@Nullable Integer code) {
-    if (code == null || code == KILLED || exclusive || !askedToEnd) {
+    Ending ending = lifecycle.ending();
+    boolean expected = ending == Ending.SIGNALLED || ending == Ending.EXITED;
+    if (code == null || code == KILLED || details.exclusive() || !expected) {
       poll();
-    } else if (ended.compareAndSet(false, true)) {
-      runtime.cleanup().ended(task());
+    } else if (lifecycle.exit()) {
+      tools.cleanup().ended(task());
       hasEnded(new Exit(code, false, ""));
     }
   }
@@ -479,15 +512,17 @@ final class DockerContainer extends SteppedContainer {
   private void checkOnce() {
     int asked = pendingInspections.get();
     String sought = id;
-    runtime
+    tools
         .inspections()
         .getRetryingServerErrors(
-            "the inspection of container " + containerName(), this::checkNow, () -> !ended.get())
+            "the inspection of container " + containerName(),
+            this::checkNow,
+            () -> !lifecycle.hasEnded())
         .whenComplete(
             (found, failure) -> {
               if (failure != null && EngineFailures.isNotFound(failure)) {
                 // Use a worker thread, because this deletes files.
-                runtime.work().execute(() -> gone(sought));
+                tools.work().execute(() -> gone(sought));
               } else if (failure != null) {
                 LOG.debug("the container of task={} could not be inspected", name, failure);
               }
@@ -498,7 +533,7 @@ final class DockerContainer extends SteppedContainer {
   }
 
   private boolean checkNow() {
-    poll(runtime.onEngine().inspect(knownId()));
+    poll(tools.onEngine().inspect(knownId()));
     return true;
   }
 
@@ -506,12 +541,12 @@ final class DockerContainer extends SteppedContainer {
     InspectContainerResponse.ContainerState state = found.getState();
     String status = Objects.requireNonNullElse(state.getStatus(), "");
     if (status.equals("exited") || status.equals("dead")) {
-      if (ended.get()) {
+      if (lifecycle.hasEnded()) {
         return;
       }
-      Exit exit = runtime.ends().of(found, image);
-      if (ended.compareAndSet(false, true)) {
-        runtime.cleanup().ended(task());
+      Exit exit = tools.ends().of(found, image);
+      if (lifecycle.exit()) {
+        tools.cleanup().ended(task());
         hasEnded(exit);
       }
     } else if (state.getHealth() != null) {
@@ -525,8 +560,8 @@ final class DockerContainer extends SteppedContainer {
    * started yet, because starting the task then creates a new container.
    */
   void gone(@Nullable String which) {
-    if (!awaitsStart && Objects.equals(which, id) && ended.compareAndSet(false, true)) {
-      runtime.cleanup().ended(task());
+    if (Objects.equals(which, id) && lifecycle.disappear()) {
+      tools.cleanup().ended(task());
       hasEnded(new Exit(137, false, "the container was removed from the engine"));
     }
   }
@@ -543,7 +578,7 @@ final class DockerContainer extends SteppedContainer {
   public Optional<AutoCloseable> followHealth(HealthCheck check, HealthListener listener) {
     // With Podman, the agent runs the checks itself. Podman needs systemd timers to run health
     // checks, and does not support a start interval.
-    return DockerHealthChecks.isForEngine(check) && !runtime.engine().isPodman()
+    return DockerHealthChecks.isForEngine(check) && !tools.engine().isPodman()
         ? Optional.of(health.follow(listener))
         : Optional.empty();
   }
@@ -556,7 +591,7 @@ final class DockerContainer extends SteppedContainer {
       return CompletableFuture.completedFuture(
           new ProbeResult(false, -1, "the task is not running"));
     }
-    return runtime
+    return tools
         .work()
         .callWithin(timeout, () -> probes.run(probe, timeout), () -> ProbeResult.late(timeout))
         .exceptionally(failure -> new ProbeResult(false, 1, EngineFailures.text(failure)));
@@ -569,7 +604,7 @@ final class DockerContainer extends SteppedContainer {
         readable,
         container -> {
           if (container.isPresent()) {
-            reading.begin(new ContainerLogReading(runtime, logSource, options, sink));
+            reading.begin(new ContainerLogReading(tools, logSource, options, sink));
           } else {
             sink.end();
           }
@@ -580,7 +615,7 @@ final class DockerContainer extends SteppedContainer {
   @Override
   public Interaction exec(ExecSpec spec, ExecStreams streams) {
     return isRunning()
-        ? EngineCommand.start(runtime.engine(), runtime.work(), knownId(), spec, streams)
+        ? EngineCommand.start(tools.engine(), tools.work(), knownId(), spec, streams)
         : Interaction.failed(EngineFailures.startFailed("task " + name + " is not running"));
   }
 
@@ -590,13 +625,19 @@ final class DockerContainer extends SteppedContainer {
       return Interaction.failed(EngineFailures.startFailed("task " + name + " is not running"));
     }
     return new EngineAttachment(
-        runtime.engine(), runtime.work(), knownId(), terminal, openStdin, streams, exit());
+        tools.engine(),
+        tools.work(),
+        knownId(),
+        details.terminal(),
+        details.openStdin(),
+        streams,
+        exit());
   }
 
   @Override
   public CompletionStage<ProcessTable> processes(List<String> options) {
     return isRunning()
-        ? runtime.work().call(() -> runtime.onEngine().processes(knownId(), options))
+        ? tools.work().call(() -> tools.onEngine().processes(knownId(), options))
         : CompletableFuture.failedFuture(
             EngineFailures.startFailed("task " + name + " is not running"));
   }
@@ -604,22 +645,22 @@ final class DockerContainer extends SteppedContainer {
   @Override
   public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
     return isRunning()
-        ? runtime.work().call(() -> probes.connect(port, streams))
+        ? tools.work().call(() -> probes.connect(port, streams))
         : CompletableFuture.failedFuture(EngineFailures.startFailed("the task is not running"));
   }
 
   @Override
   public CompletionStage<Usage> usage() {
-    ContainerMeter present = meter;
-    if (present == null || ended.get()) {
+    ContainerMeter present = details.meter();
+    if (present == null || lifecycle.hasEnded()) {
       return CompletableFuture.completedFuture(lastUsage.ofEnded());
     }
-    return runtime.work().call(() -> lastUsage.note(present.read(runtime.engine())));
+    return tools.work().call(() -> lastUsage.note(present.read(tools.engine())));
   }
 
   @Override
   public boolean countsConnections() {
-    ContainerMeter present = meter;
+    ContainerMeter present = details.meter();
     return present != null && present.countsConnections();
   }
 }

@@ -1,6 +1,6 @@
 package io.swarm4j.docker;
 
-import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.EventActor;
 import io.swarm4j.agent.BlockingWork;
@@ -10,13 +10,11 @@ import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.OpenContainers;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeDescription;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec.LogDriver;
@@ -33,7 +31,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -79,23 +76,20 @@ public final class DockerRuntime implements Runtime {
   private final Time time;
   private final PulledImages pulled;
   private final @Nullable ImageCollector collector;
-  private final TaskFiles files;
   private final ContainerNetworking networking;
   private final TaskCleanup cleanup;
-  private final EngineContainers onEngine;
-  private final ContainerExits ends;
   private final AdmissionPolicy admission;
-  private final Map<String, HealthCallback> callbacks;
   private final EngineDescription description;
   private final StartFailures startFailures = new StartFailures();
   private final Loop loop;
   private final BlockingWork work;
   private final EngineWatch watch;
-  private final BlockingRetries retrying;
   private final RetryQueue signals;
   private final RetryQueue inspections;
   private final RetryQueue removalCalls;
   private final ContainerRemovals removals;
+  private final ContainerTools tools;
+  private final Registry registry = new Registry();
   private final Map<String, DockerContainer> byId = new ConcurrentHashMap<>();
   private final Map<TaskId, GuestContainer> guests = new ConcurrentHashMap<>();
   private final OpenContainers<DockerContainer> containers =
@@ -122,12 +116,12 @@ public final class DockerRuntime implements Runtime {
             builder.credentials,
             pulled,
             () -> description.latest().hostname());
-    this.files = new TaskFiles(engine.address(), description.identity(), owner);
+    TaskFiles files = new TaskFiles(engine.address(), description.identity(), owner);
     this.networking = builder.networking.apply(engine);
     this.cleanup = new TaskCleanup(files, networking);
     this.admission = builder.admission;
     LogRotation rotation = builder.logRotation;
-    this.onEngine =
+    EngineContainers onEngine =
         new EngineContainers(
             owner,
             engine,
@@ -136,8 +130,8 @@ public final class DockerRuntime implements Runtime {
             description::settings,
             () -> logDriver(rotation),
             builder.socket);
-    this.callbacks = Map.copyOf(builder.callbacks);
-    this.ends = new ContainerExits(onEngine, images, () -> description.latest().platform());
+    ContainerExits ends =
+        new ContainerExits(onEngine, images, () -> description.latest().platform());
     this.loop = builder.time.newLoop("swarm-docker-runtime");
     this.work = new BlockingWork(builder.time, "swarm-docker-work", loop);
     // With kernel networking, watch all containers instead of only those with this runtime's
@@ -145,11 +139,29 @@ public final class DockerRuntime implements Runtime {
     // then lacks these labels.
     Map<String, String> watched = kernel() == null ? ContainerLabels.of(owner) : Map.of();
     this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
-    this.retrying = new BlockingRetries(watch, builder.time.newChance());
+    BlockingRetries retrying = new BlockingRetries(watch, builder.time.newChance());
     this.signals = newRetryQueue(builder);
     this.inspections = newRetryQueue(builder);
     this.removalCalls = newRetryQueue(builder);
     this.removals = new ContainerRemovals(onEngine::remove, removalCalls, loop);
+    this.tools =
+        new ContainerTools(
+            loop,
+            work,
+            engine,
+            onEngine,
+            images,
+            retrying,
+            signals,
+            inspections,
+            removals,
+            files,
+            networking,
+            cleanup,
+            ends,
+            startFailures,
+            Map.copyOf(builder.callbacks),
+            () -> released);
     watch.start();
   }
 
@@ -265,7 +277,7 @@ public final class DockerRuntime implements Runtime {
     if (GuestServices.isGuest(task.service())) {
       return host(new GuestContainer(task, this));
     }
-    DockerContainer container = new DockerContainer(task, this);
+    DockerContainer container = new DockerContainer(task, tools, registry);
     containers.add(container);
     return container;
   }
@@ -380,56 +392,12 @@ public final class DockerRuntime implements Runtime {
 
   // --- Services for containers ---
 
-  Loop loop() {
-    return loop;
-  }
-
-  BlockingWork work() {
-    return work;
-  }
-
-  BlockingRetries retrying() {
-    return retrying;
-  }
-
-  ContainerRemovals removals() {
-    return removals;
-  }
-
-  RetryQueue signals() {
-    return signals;
-  }
-
-  RetryQueue inspections() {
-    return inspections;
-  }
-
-  TaskFiles files() {
-    return files;
-  }
-
-  EngineConnection engine() {
-    return engine;
+  ContainerTools tools() {
+    return tools;
   }
 
   EngineSettings settings() {
     return description.settings();
-  }
-
-  StartFailures startFailures() {
-    return startFailures;
-  }
-
-  EngineContainers onEngine() {
-    return onEngine;
-  }
-
-  ContainerExits ends() {
-    return ends;
-  }
-
-  ContainerNetworking networking() {
-    return networking;
   }
 
   /**
@@ -437,36 +405,16 @@ public final class DockerRuntime implements Runtime {
    * implementation. Only the kernel data plane can connect a container to a network after its
    * creation.
    */
-  @Nullable KernelNetworking kernel() {
+  private @Nullable KernelNetworking kernel() {
     return networking instanceof KernelNetworking kernel ? kernel : null;
   }
 
-  @Nullable HealthCallback callback(String name) {
-    return callbacks.get(name);
-  }
-
-  InspectImageResponse ensureImage(
-      TaskContext task, Consumer<Reason> progress, Consumer<AutoCloseable> cancel) {
-    try {
-      return images.ensure(task, progress, cancel);
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      throw new TaskFailure(
-          new Reason.Stopped("interrupted"), "the image pull was interrupted", stop);
-    }
-  }
-
-  void created(String id, DockerContainer container) {
-    byId.put(id, container);
-  }
-
-  void forget(String id) {
-    byId.remove(id);
-  }
-
-  void adopted(String id, DockerContainer container) {
+  /** Takes over a container from a previous run of the node. */
+  DockerContainer adopt(TaskId task, InspectContainerResponse found) {
+    DockerContainer container = new DockerContainer(task, found, tools, registry);
     containers.add(container);
-    byId.put(id, container);
+    byId.put(found.getId(), container);
+    return container;
   }
 
   boolean knows(String id) {
@@ -481,16 +429,25 @@ public final class DockerRuntime implements Runtime {
     return containers.tasks();
   }
 
-  TaskCleanup cleanup() {
-    return cleanup;
-  }
+  private final class Registry implements DockerContainer.Registry {
+    @Override
+    public void created(String id, DockerContainer container) {
+      byId.put(id, container);
+    }
 
-  void removed(DockerContainer container, @Nullable String id) {
-    if (id != null) {
+    @Override
+    public void forget(String id) {
       byId.remove(id);
     }
-    cleanup.removed(container.task());
-    containers.remove(container);
+
+    @Override
+    public void removed(DockerContainer container, @Nullable String id) {
+      if (id != null) {
+        byId.remove(id);
+      }
+      cleanup.removed(container.task());
+      containers.remove(container);
+    }
   }
 
   void removed(GuestContainer guest) {
@@ -520,14 +477,6 @@ public final class DockerRuntime implements Runtime {
     if (containers.shut()) {
       release();
     }
-  }
-
-  /**
-   * Returns whether this runtime has been closed or detached, and can therefore no longer call the
-   * engine.
-   */
-  boolean isReleased() {
-    return released;
   }
 
   private void release() {

@@ -114,17 +114,21 @@ final class GuestContainer implements Container {
   public CompletionStage<Void> prepare() {
     TaskContext wanted = Objects.requireNonNull(context);
     return runtime
+        .tools()
         .work()
         .call(
             () -> {
-              networks = runtime.networking().attach(wanted);
+              networks = runtime.tools().networking().attach(wanted);
               return null;
             });
   }
 
   @Override
   public CompletionStage<ContainerStatus> start() {
-    runtime.loop().schedule(TIMEOUT, () -> runtime.work().execute(this::endIfAbsent));
+    runtime
+        .tools()
+        .loop()
+        .schedule(TIMEOUT, () -> runtime.tools().work().execute(this::endIfAbsent));
     return CompletableFuture.completedFuture(
         new ContainerStatus(task.toString(), 0, null, List.of()));
   }
@@ -159,7 +163,10 @@ final class GuestContainer implements Container {
           "the search for the standalone container of task={} failed and will be retried",
           task,
           unknown);
-      runtime.loop().schedule(TIMEOUT, () -> runtime.work().execute(this::endIfAbsent));
+      runtime
+          .tools()
+          .loop()
+          .schedule(TIMEOUT, () -> runtime.tools().work().execute(this::endIfAbsent));
     }
   }
 
@@ -169,7 +176,7 @@ final class GuestContainer implements Container {
    */
   private @Nullable String container() {
     if (id == null) {
-      runtime.onEngine().findGuest(task).ifPresent(found -> id = found);
+      runtime.tools().onEngine().findGuest(task).ifPresent(found -> id = found);
     }
     return id;
   }
@@ -195,7 +202,7 @@ final class GuestContainer implements Container {
       expectStart();
     }
     if (List.of("start", "die", "destroy").contains(action)) {
-      runtime.work().execute(() -> poll(action.equals("destroy")));
+      runtime.tools().work().execute(() -> poll(action.equals("destroy")));
     }
   }
 
@@ -207,25 +214,27 @@ final class GuestContainer implements Container {
    */
   void expectStart() {
     String container = id;
-    Instant end = runtime.loop().now().plus(START_TIMEOUT);
+    Instant end = runtime.tools().loop().now().plus(START_TIMEOUT);
     if (container != null && seekUntil.getAndSet(end) == null) {
-      runtime.work().execute(() -> seek(new StartingContainer(container)));
+      runtime.tools().work().execute(() -> seek(new StartingContainer(container)));
     }
   }
 
   private void seek(StartingContainer container) {
-    KernelNetworking kernel = runtime.kernel();
+    KernelNetworking kernel = runtime.tools().kernel();
     Instant end = seekUntil.get();
     if (kernel == null
         || end == null
         || exit.isDone()
-        || runtime.loop().now().isAfter(end)
+        || runtime.tools().loop().now().isAfter(end)
         || container.processes().stream().anyMatch(pid -> kernel.starting(task, pid, asksEngine))) {
       seekUntil.set(null);
     } else {
       runtime
+          .tools()
           .loop()
-          .schedule(START_POLL_INTERVAL, () -> runtime.work().execute(() -> seek(container)));
+          .schedule(
+              START_POLL_INTERVAL, () -> runtime.tools().work().execute(() -> seek(container)));
     }
   }
 
@@ -265,10 +274,10 @@ final class GuestContainer implements Container {
    * the container.
    */
   private synchronized CompletionStage<Void> follow(String container) {
-    InspectContainerResponse found = runtime.onEngine().inspect(container);
+    InspectContainerResponse found = runtime.tools().onEngine().inspect(container);
     int pid = Objects.requireNonNullElse(found.getState().getPid(), 0);
     Set<String> own = own(found);
-    KernelNetworking kernel = runtime.kernel();
+    KernelNetworking kernel = runtime.tools().kernel();
     exitCode =
         pid == 0
             ? Math.toIntExact(Objects.requireNonNullElse(found.getState().getExitCodeLong(), 0L))
@@ -278,11 +287,11 @@ final class GuestContainer implements Container {
       kernel.proxied(task, publishedPorts(found));
     }
     if (!added || kernel == null) {
-      runtime.networking().adopted(task, pid, own);
+      runtime.tools().networking().adopted(task, pid, own);
       // Asks the engine for the container's address only if the kernel data plane is not in use.
       // That data plane always reaches the container at its overlay addresses, even if the
       // container is also connected to other networks of the engine.
-      Ip now = kernel == null ? runtime.onEngine().address(found) : null;
+      Ip now = kernel == null ? runtime.tools().onEngine().address(found) : null;
       if (now != null) {
         address = now;
         onAddress.accept(now);
@@ -352,6 +361,7 @@ final class GuestContainer implements Container {
   public CompletionStage<Void> remove() {
     end("the swarm released the standalone container's network addresses");
     return runtime
+        .tools()
         .work()
         .call(
             () -> {
@@ -383,8 +393,8 @@ final class GuestContainer implements Container {
   private synchronized void leave() {
     String present = container();
     if (present != null) {
-      new GuestEndpoints(runtime.engine())
-          .disconnect(present, own(runtime.onEngine().inspect(present)));
+      new GuestEndpoints(runtime.tools().engine())
+          .disconnect(present, own(runtime.tools().onEngine().inspect(present)));
     }
   }
 
@@ -405,7 +415,8 @@ final class GuestContainer implements Container {
    */
   @Override
   public Interaction exec(ExecSpec spec, ExecStreams streams) {
-    return Interaction.of(runtime.work().call(() -> run(spec.command(), streams)), () -> {});
+    return Interaction.of(
+        runtime.tools().work().call(() -> run(spec.command(), streams)), () -> {});
   }
 
   private int run(List<String> command, ExecStreams streams) throws IOException {
@@ -434,7 +445,7 @@ final class GuestContainer implements Container {
 
   private synchronized Answer connect(String container, JsonNode asked) {
     List<NetworkEndpoint> places = prepared().endpoints();
-    if (runtime.kernel() == null || places.isEmpty()) {
+    if (runtime.tools().kernel() == null || places.isEmpty()) {
       return refusal(
           501,
           "an existing container can be connected to a swarm network only with the kernel data"
@@ -444,9 +455,9 @@ final class GuestContainer implements Container {
     added = true;
     id = container;
     Answer answer =
-        new GuestEndpoints(runtime.engine()).connect(container, places.get(0), asked, task);
+        new GuestEndpoints(runtime.tools().engine()).connect(container, places.get(0), asked, task);
     if (answer.status() == 200) {
-      Objects.requireNonNull(runtime.kernel())
+      Objects.requireNonNull(runtime.tools().kernel())
           .await(follow(container), "access to the virtual IPs of services");
     }
     return answer;
@@ -459,7 +470,7 @@ final class GuestContainer implements Container {
    */
   private synchronized Answer disconnect() {
     try {
-      Objects.requireNonNull(runtime.kernel()).leaving(task);
+      Objects.requireNonNull(runtime.tools().kernel()).leaving(task);
       leave();
     } catch (RuntimeException failure) {
       poll();

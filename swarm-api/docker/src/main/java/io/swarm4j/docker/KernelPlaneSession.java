@@ -102,8 +102,8 @@ final class KernelPlaneSession {
     ipv6Ports =
         new Ipv6HostPorts(name + "-ipv6", time, enter, path::local, () -> node.join().held());
     host.start();
-    if (runtime.engine().isPodman()) {
-      runtime.work().execute(this::enableForwarding);
+    if (runtime.tools().engine().isPodman()) {
+      runtime.tools().work().execute(this::enableForwarding);
     }
   }
 
