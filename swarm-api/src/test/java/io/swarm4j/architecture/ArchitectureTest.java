@@ -33,6 +33,7 @@ class ArchitectureTest {
         Rules.coreNeedsTheJdkAndSlf4jOnly(),
         Rules.modelNeedsNothing(),
         Rules.noCyclesInCore(),
+        Rules.hostIsInNoCycle(),
         Rules.packagesDoNotUse(
             packages("store"), packages("orchestrator", "dispatcher", "agent", "sim")),
         Rules.packagesDoNotUse(packages("orchestrator"), packages("dispatcher", "agent", "sim")),

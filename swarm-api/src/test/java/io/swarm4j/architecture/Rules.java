@@ -18,6 +18,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
@@ -94,6 +95,18 @@ final class Rules {
 
   static ArchRule noCyclesInCore() {
     return slices().assignedFrom(new CorePackages()).should().beFreeOfCycles();
+  }
+
+  /**
+   * Requires that no class that {@link Host} uses, directly or through other classes, uses {@code
+   * Host} in turn. Such a class must instead be given the few collaborators that it needs.
+   */
+  static ArchRule hostIsInNoCycle() {
+    return classes()
+        .that()
+        .haveFullyQualifiedName(Host.class.getName())
+        .should(Cycles.notBeUsedByWhatItUses(Set.of(NodeAccess.class.getName())))
+        .because("the API classes build on Host, and Host builds on the classes below it");
   }
 
   static ArchRule timeThreadsAndChanceComeFromOnePackage() {
@@ -213,7 +226,7 @@ final class Rules {
   static ArchRule fewClassesLookBeyondAScope() {
     return CompositeArchRule.of(
             onlyCall(
-                "RequestReceipts|ScopedAccess|AdmissionChain|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|UsageApi|StoryPlatform|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
+                "RequestReceipts|ScopedAccess|AdmissionChain|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|StoryPlatform|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
                 Confinement.class,
                 "whole"))
         .and(

@@ -47,12 +47,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe.
  */
-public final class Host implements AutoCloseable {
+public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticUpdates.Requests {
 
   /** The default time that tasks are given to stop when a swarm or node is closed. */
   public static final Duration CLOSE_LIMIT = Duration.ofSeconds(15);
 
-  public static final String CLOSED = "the swarm is closed";
+  public static final String CLOSED = StateAccess.CLOSED;
 
   private static final Duration WITHDRAWAL_LIMIT = Duration.ofSeconds(2);
 
@@ -252,6 +252,7 @@ public final class Host implements AutoCloseable {
    * @param steps starts the call's requests with the given context, and returns the stage of the
    *     last request
    */
+  @Override
   public <T> CompletionStage<T> call(Function<RequestContext, CompletionStage<T>> steps) {
     RequestContext context = context();
     return abandoning(steps.apply(context), context::abandon);
@@ -278,6 +279,7 @@ public final class Host implements AutoCloseable {
    * Submits a request to the leader through the admission chain. The returned stage completes on a
    * thread on which user code may block.
    */
+  @Override
   public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
     return UpdateCall.send(() -> forUsers(admit(context, request)));
   }
@@ -304,6 +306,7 @@ public final class Host implements AutoCloseable {
    * Wraps a stage before it is returned to a user, so that its dependent stages run on threads that
    * may block.
    */
+  @Override
   public <T> CompletionStage<T> forUsers(CompletionStage<T> result) {
     return UpdateCall.guard(taskAccess.results().of(result));
   }
@@ -380,6 +383,7 @@ public final class Host implements AutoCloseable {
   }
 
   /** Fails all pending waits and stops the threads that this API backend owns. */
+  @Override
   public void release() {
     chain.close();
     watches.close();
@@ -402,6 +406,7 @@ public final class Host implements AutoCloseable {
    * leader would start them after this object has been closed. This method waits briefly for the
    * leader, and does not fail if there is no leader.
    */
+  @Override
   public void withdrawCalls() {
     CompletableFuture<?>[] withdrawals =
         List.copyOf(beforeClose).stream()
@@ -470,6 +475,7 @@ public final class Host implements AutoCloseable {
    * Returns the newest state that this process has, without blocking. The state may lag behind the
    * leader's.
    */
+  @Override
   public View known() {
     return state.known();
   }

@@ -94,15 +94,29 @@ public interface NodeAccess {
     return Optional.empty();
   }
 
+  /** The steps of closing the API backend, which {@link #close} orders among its own steps. */
+  interface Facade {
+    /** Cancels the job runs that this process has requested and that are still queued. */
+    void withdrawCalls();
+
+    /** Fails all pending waits and stops the threads that the API backend owns. */
+    void release();
+  }
+
   /**
    * Shuts down an API backend. Closes the managers and nodes that the backend owns, and then calls
-   * {@link Host#release}.
+   * {@link Facade#release}.
    *
    * @param facade the API backend to shut down
    * @param limit the maximum grace period of a task
    */
-  default void close(Host facade, Duration limit) {
+  default void close(Facade facade, Duration limit) {
     facade.withdrawCalls();
     facade.release();
+  }
+
+  /** Calls {@link #close(Facade, Duration)}, which new implementations should override instead. */
+  default void close(Host facade, Duration limit) {
+    close((Facade) facade, limit);
   }
 }

@@ -27,6 +27,10 @@ import java.util.function.Predicate;
  * exception is the backend of a simulation, which only one thread uses.
  */
 public interface StateAccess {
+
+  /** The message of a call that fails because the swarm or node has been closed. */
+  String CLOSED = "the swarm is closed";
+
   /**
    * Returns the manager whose replica of the state this process reads.
    *

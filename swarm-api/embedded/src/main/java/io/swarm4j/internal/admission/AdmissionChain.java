@@ -4,8 +4,8 @@ import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.assembly.internal.RequestContext;
-import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
+import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
@@ -258,7 +258,7 @@ public final class AdmissionChain implements AutoCloseable {
 
   private CompletableFuture<List<Proposal>> review(List<Proposal> proposals, View state) {
     CompletableFuture<List<Proposal>> left = hooks.review(proposals, state);
-    Runnable abort = () -> left.completeExceptionally(new UnavailableException(Host.CLOSED));
+    Runnable abort = () -> left.completeExceptionally(new UnavailableException(StateAccess.CLOSED));
     waiting.add(abort);
     var unused = left.whenComplete((verdicts, failure) -> waiting.remove(abort));
     return left;
@@ -445,7 +445,7 @@ public final class AdmissionChain implements AutoCloseable {
   /** Fails all requests that are waiting for an admission hook, and stops the hooks' threads. */
   @Override
   public void close() {
-    turns.failAll(new UnavailableException(Host.CLOSED));
+    turns.failAll(new UnavailableException(StateAccess.CLOSED));
     waiting.forEach(Runnable::run);
     hooks.close();
   }

@@ -6,6 +6,7 @@ import io.swarm4j.assembly.internal.RequestReceipts;
 import io.swarm4j.assembly.internal.RetryGuard;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.workers.DeclaredServices;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
@@ -421,7 +422,8 @@ final class JobCall {
    * started.
    */
   private CompletionStage<?> close() {
-    if (iteration == 0 && result.completeExceptionally(new UnavailableException(Host.CLOSED))) {
+    if (iteration == 0
+        && result.completeExceptionally(new UnavailableException(StateAccess.CLOSED))) {
       context.abandon();
       return withdraw(false);
     }

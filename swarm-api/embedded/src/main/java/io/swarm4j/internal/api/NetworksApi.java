@@ -7,7 +7,6 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.AdmissionRun;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.internal.admission.SpecValidator;
-import io.swarm4j.internal.records.ControllerCall;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Id;
@@ -82,7 +81,7 @@ public record NetworksApi(Host host) implements Networks {
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String network) {
-    ControllerCall.refuseWrite();
+    ControllerGuard.refuseWrite();
 
     NetworkId id = get(network).id();
     return host.call(

@@ -1,11 +1,11 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.assembly.internal.RequestContext;
-import io.swarm4j.internal.Host;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Provisional;
 import io.swarm4j.time.internal.Failures;
 import java.util.Map;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * class is thread-safe.
  */
 public final class OptimisticUpdates {
-  private final Host host;
+  private final Requests requests;
 
   /**
    * The latest pending update for each pair of calling thread and updated object. A new update
@@ -51,12 +51,28 @@ public final class OptimisticUpdates {
       UnaryOperator<S> change,
       Function<S, CompletionStage<Function<Transaction, T>>> write) {}
 
-  public OptimisticUpdates(Host host) {
-    this.host = host;
+  /** The operations of the API backend through which updates reach the leader. */
+  public interface Requests {
+    /** Begins an API call on the user's thread. */
+    <T> CompletionStage<T> call(Function<RequestContext, CompletionStage<T>> steps);
+
+    /** Submits a request to the leader through the admission chain. */
+    <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request);
+
+    /** Wraps a stage so that its dependent stages run on threads that may block. */
+    <T> CompletionStage<T> forUsers(CompletionStage<T> result);
+
+    /** Returns the newest state that this process has, without blocking. */
+    View known();
+  }
+
+  public OptimisticUpdates(Requests requests) {
+    this.requests = requests;
   }
 
   <S, T> CompletionStage<T> run(Update<S, T> update) {
-    return host.call(context -> host.forUsers(UpdateCall.send(() -> inOrder(context, update))));
+    return requests.call(
+        context -> requests.forUsers(UpdateCall.send(() -> inOrder(context, update))));
   }
 
   private <S, T> CompletionStage<T> inOrder(RequestContext context, Update<S, T> update) {
@@ -75,7 +91,7 @@ public final class OptimisticUpdates {
 
   private <S> @Nullable S known(Update<S, ?> update) {
     try {
-      return update.read().apply(host.known());
+      return update.read().apply(requests.known());
     } catch (SwarmException unknownHere) {
       // Returns null for an unknown spec, because the object may not have been replicated to this
       // manager yet. The leader then decides whether the update is valid.
@@ -92,7 +108,7 @@ public final class OptimisticUpdates {
     UpdateCall call = new UpdateCall();
     Function<Function<Transaction, T>, CompletionStage<T>> compareAndSet =
         write ->
-            host.submit(
+            requests.submit(
                 context,
                 tx -> {
                   S present = update.read().apply(tx);

@@ -64,7 +64,7 @@ final class ServiceConnections {
     Check.of("connection to service " + service.name())
         .that(port >= 1 && port <= HIGHEST_PORT, "port", port, "1 to " + HIGHEST_PORT)
         .orThrow();
-    UsageApi.requireLeaderSupports(view, "connect");
+    OldNodes.requireLeaderSupports(view, "connect");
     Duration drain = ServiceBalancing.orDefault(service.spec().labels()).drain();
     List<Task> candidates =
         only == null
@@ -74,7 +74,7 @@ final class ServiceConnections {
     for (Task task : candidates) {
       Node node = Confinement.whole(view).node(Objects.requireNonNull(task.nodeId()));
       try {
-        if (node == null || UsageApi.isOld(node)) {
+        if (node == null || OldNodes.isOld(node)) {
           throw new ConnectException("its node is gone, or runs a release before 0.3.0");
         }
         return TaskSocket.open(

@@ -16,7 +16,6 @@ import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
 import io.swarm4j.internal.explain.Tally;
 import io.swarm4j.internal.plan.DryRun;
-import io.swarm4j.internal.records.ControllerCall;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
@@ -97,7 +96,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public CompletionStage<Service> applyAsync(ServiceSpec spec) {
-    ControllerCall.refuseWrite();
+    ControllerGuard.refuseWrite();
     return host.call(
         context ->
             ImagePins.resolve(

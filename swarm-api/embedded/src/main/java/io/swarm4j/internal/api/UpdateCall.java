@@ -1,6 +1,5 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.internal.records.ControllerCall;
 import io.swarm4j.model.ConflictException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +73,7 @@ public final class UpdateCall {
    * the request is never sent and the stage fails.
    */
   public static <T> CompletionStage<T> send(Supplier<CompletionStage<T>> request) {
-    ControllerCall.refuseWrite();
+    ControllerGuard.refuseWrite();
     UpdateCall call = CURRENT.get();
     if (call == null) {
       return request.get();

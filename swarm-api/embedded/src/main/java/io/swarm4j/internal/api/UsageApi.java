@@ -7,11 +7,9 @@ import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.agent.protocol.TaskRequest;
 import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.internal.Host;
-import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.UsageReport;
-import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
@@ -25,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * confined to a tenant's scope, the results cover only that scope.
  */
 public record UsageApi(Host host) {
-  private static final int LEVEL = 3;
 
   /**
    * How long a usage query waits for the leader's answer. This timeout expires only if the leader
@@ -71,34 +68,9 @@ public record UsageApi(Host host) {
                 done -> {
                   View view = host.known();
                   UsageRequest.Sum sum = query.apply(view);
-                  requireLeaderSupports(view, "usage");
+                  OldNodes.requireLeaderSupports(view, "usage");
                   return send(sum);
                 }));
-  }
-
-  /**
-   * Throws an {@link UnavailableException} if the leader runs a Swarm4J version before 0.3.0. Such
-   * a leader does not know the request, and would react to it by aborting all streams of this
-   * manager.
-   */
-  static void requireLeaderSupports(View view, String what) {
-    View whole = Confinement.whole(view);
-    if (whole.cluster().featureLevel() >= LEVEL) {
-      return;
-    }
-    for (Node node : whole.nodes()) {
-      if (node.manager() != null && node.manager().leader() && isOld(node)) {
-        throw new UnavailableException(
-            what
-                + " is not available: the leader "
-                + node.hostname()
-                + " runs a release before 0.3.0; upgrade it");
-      }
-    }
-  }
-
-  static boolean isOld(Node node) {
-    return node.description().featureLevel() < LEVEL;
   }
 
   private CompletionStage<UsageReport> send(UsageRequest.Sum query) {

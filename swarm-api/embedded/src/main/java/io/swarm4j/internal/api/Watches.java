@@ -2,7 +2,6 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.event.SwarmEvent;
 import io.swarm4j.internal.CallbackExecutor;
-import io.swarm4j.internal.Host;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.StoredRecord;
@@ -214,7 +213,7 @@ public final class Watches {
    */
   public void requireOpen() {
     if (closed.get()) {
-      throw new UnavailableException(Host.CLOSED);
+      throw new UnavailableException(StateAccess.CLOSED);
     }
   }
 
@@ -225,7 +224,7 @@ public final class Watches {
   }
 
   private static void giveUp(CompletableFuture<?> wait) {
-    wait.completeExceptionally(new UnavailableException(Host.CLOSED));
+    wait.completeExceptionally(new UnavailableException(StateAccess.CLOSED));
   }
 
   /**

@@ -441,7 +441,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   @Override
   public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
     if (closed) {
-      return CompletableFuture.failedFuture(new UnavailableException(Host.CLOSED));
+      return CompletableFuture.failedFuture(new UnavailableException(StateAccess.CLOSED));
     }
     if (!members.isBetweenLeaders()) {
       return context.submitTo(manager().control(), request);
@@ -553,7 +553,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   @Override
-  public void close(Host facade, Duration limit) {
+  public void close(Facade facade, Duration limit) {
     Uninterruptibly.run(options.time(), "swarm-" + options.name() + "-", () -> end(limit));
   }
 

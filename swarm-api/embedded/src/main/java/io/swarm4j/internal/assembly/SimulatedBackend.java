@@ -143,7 +143,7 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
   }
 
   @Override
-  public void close(Host facade, Duration limit) {
+  public void close(Facade facade, Duration limit) {
     facade.release();
     cluster.close();
     watchLoop.close();

@@ -1,7 +1,7 @@
 package io.swarm4j.internal.faults;
 
 import io.swarm4j.Faults;
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.internal.faults.Rule.Effect;
@@ -378,7 +378,7 @@ final class FaultsApi implements Faults {
 
   private void requireOpen() {
     if (closed) {
-      throw new UnavailableException(Host.CLOSED);
+      throw new UnavailableException(StateAccess.CLOSED);
     }
   }
 

@@ -2,8 +2,8 @@ package io.swarm4j.internal.records;
 
 import io.swarm4j.Controller;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.api.ControllerGuard;
 import io.swarm4j.internal.records.ControllerFeedback.Effect;
-import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Confinement;
@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe.
  */
 public final class ControllerCall {
-  private static final ThreadLocal<@Nullable ControllerCall> CURRENT = new ThreadLocal<>();
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   /**
@@ -48,10 +47,6 @@ public final class ControllerCall {
   /**
    * The event loop that runs this invocation of the controller in a simulation with virtual time,
    * or null under real time.
-   *
-   * <p>A simulation runs unrelated code on the controller's thread while the controller waits. The
-   * thread therefore does not show whether the controller is the running code, but the current loop
-   * does.
    */
   private final @Nullable Loop virtual;
 
@@ -61,7 +56,6 @@ public final class ControllerCall {
   private volatile Effect effect = Effect.NONE;
   private @Nullable Thread thread;
   private boolean cancelled;
-  private int depth;
 
   ControllerCall(Host user, String kind, String name, long seed) {
     this.user = user;
@@ -70,22 +64,6 @@ public final class ControllerCall {
     this.seed = seed;
     this.virtual =
         user.options().time() instanceof VirtualTime time ? time.newLoop("controller") : null;
-  }
-
-  /**
-   * Rejects a write that a controller makes outside its transaction.
-   *
-   * @throws ConflictException if the caller is a controller
-   */
-  public static void refuseWrite() {
-    ControllerCall call = CURRENT.get();
-    if (call != null && (call.virtual == null || call.virtual.isCurrent())) {
-      throw new ConflictException(
-          "the controller of kind "
-              + call.kind
-              + " may write only through its transaction, because other writes could take effect"
-              + " after its leadership has ended");
-    }
   }
 
   /**
@@ -103,14 +81,13 @@ public final class ControllerCall {
   }
 
   private void run(Controller controller, BooleanSupplier fence) {
-    ControllerCall outer = CURRENT.get();
-    depth = outer == null ? 0 : outer.depth + 1;
+    int depth = ControllerGuard.nextDepth();
     if (virtual != null && depth > MAX_NESTED) {
       virtual.schedule(PAUSE, () -> run(controller, fence));
       return;
     }
     try {
-      Draft draft = reconcile(controller);
+      Draft draft = reconcile(controller, depth);
       if (draft != null && draft.hasWrites()) {
         commit(draft, fence);
       } else {
@@ -126,19 +103,18 @@ public final class ControllerCall {
     }
   }
 
-  private @Nullable Draft reconcile(Controller controller) throws Exception {
+  private @Nullable Draft reconcile(Controller controller, int depth) throws Exception {
     begun = true;
     Draft draft = new Draft(Draft.hostFor(user), user.context().as("controller " + kind), seed);
     if (!enter()) {
       return null;
     }
-    ControllerCall outer = CURRENT.get();
-    CURRENT.set(this);
+    Runnable unmark = new ControllerGuard(kind, virtual, depth).enter();
     try {
       controller.reconcile(name, new TransactionApi(user, draft, user.scope(), true));
       return draft;
     } finally {
-      CURRENT.set(outer);
+      unmark.run();
       draft.end();
       leave();
     }

@@ -6,6 +6,7 @@ import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.assembly.internal.RetryGuard;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
+import io.swarm4j.internal.api.ControllerGuard;
 import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.OutcomeUnknownException;
@@ -125,7 +126,7 @@ public final class TransactCall {
   public long join() {
     UpdateCall.refuseBlocking();
     if (mayOverlookRepeat()) {
-      ControllerCall.refuseWrite();
+      ControllerGuard.refuseWrite();
       awaitBarrier();
     }
     try {
