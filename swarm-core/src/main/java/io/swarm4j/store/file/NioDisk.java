@@ -1,5 +1,6 @@
 package io.swarm4j.store.file;
 
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.SafeFile;
 import java.io.Closeable;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -32,13 +32,7 @@ final class NioDisk implements Disk {
       while (!Files.exists(existing) && existing.getParent() != null) {
         existing = existing.getParent();
       }
-      if (isPosix(directory)) {
-        Files.createDirectories(
-            directory,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      } else {
-        Files.createDirectories(directory);
-      }
+      LocalFiles.createPrivateDirectories(directory);
       for (Path parent = directory.toAbsolutePath().getParent();
           parent != null && parent.startsWith(existing);
           parent = parent.getParent()) {
@@ -101,15 +95,12 @@ final class NioDisk implements Disk {
 
   @Override
   public void sync() throws IOException {
-    if (isPosix(directory)) { // Windows cannot open directories, and does not need to sync them.
+    // Windows cannot open directories, and does not need to sync them.
+    if (LocalFiles.isPosix(directory)) {
       try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
         channel.force(true);
       }
     }
-  }
-
-  private static boolean isPosix(Path path) {
-    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
   @Override

@@ -8,8 +8,21 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.AclEntry;
+import java.nio.file.attribute.AclEntryFlag;
+import java.nio.file.attribute.AclEntryPermission;
+import java.nio.file.attribute.AclEntryType;
+import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Performs the operations on local files that several modules need. For a file that must survive a
@@ -17,7 +30,84 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalFiles {
 
+  private static final Logger LOG = LoggerFactory.getLogger(LocalFiles.class);
+
   private LocalFiles() {}
+
+  /** Creates an empty file that only its owner can access. The file must not exist yet. */
+  public static void createPrivateFile(Path file) throws IOException {
+    if (isPosix(file)) {
+      Files.createFile(file, permissions("rw-------"));
+    } else {
+      restrictToOwner(Files.createFile(file), Set.of());
+    }
+  }
+
+  /**
+   * Creates a directory that only its owner can access, along with any missing parent directories.
+   * A directory that exists keeps its permissions.
+   */
+  public static void createPrivateDirectories(Path directory) throws IOException {
+    if (isPosix(directory)) {
+      Files.createDirectories(directory, permissions("rwx------"));
+    } else if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory);
+      restrictToOwner(directory, Set.of(AclEntryFlag.FILE_INHERIT, AclEntryFlag.DIRECTORY_INHERIT));
+    }
+  }
+
+  /** Checks whether the file system of a path has POSIX permissions, which Windows lacks. */
+  public static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  private static FileAttribute<?> permissions(String text) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
+  }
+
+  /**
+   * Replaces the access control list that a new file has inherited. A volume such as a FAT disk or
+   * a network share may refuse that, which is logged and leaves the inherited permissions in place.
+   */
+  private static void restrictToOwner(Path path, Set<AclEntryFlag> flags) {
+    AclFileAttributeView view = Files.getFileAttributeView(path, AclFileAttributeView.class);
+    if (view == null) {
+      return;
+    }
+    try {
+      // The files of an elevated process belong to the group of administrators. The user must still
+      // be able to read them in a later process that is not elevated.
+      view.setAcl(
+          Stream.concat(Stream.of(view.getOwner()), currentUser(path).stream())
+              .distinct()
+              .map(
+                  user ->
+                      AclEntry.newBuilder()
+                          .setType(AclEntryType.ALLOW)
+                          .setPrincipal(user)
+                          .setPermissions(AclEntryPermission.values())
+                          .setFlags(flags)
+                          .build())
+              .toList());
+    } catch (IOException refused) {
+      LOG.warn(
+          "access to {} could not be restricted to its owner; make sure that other users cannot read its folder: {}",
+          path,
+          refused.toString());
+    }
+  }
+
+  private static Optional<UserPrincipal> currentUser(Path path) {
+    try {
+      return Optional.of(
+          path.getFileSystem()
+              .getUserPrincipalLookupService()
+              .lookupPrincipalByName(System.getProperty("user.name")));
+    } catch (IOException unknown) {
+      // The account of a service may have no name that can be looked up.
+      return Optional.empty();
+    }
+  }
 
   /**
    * Creates or replaces a file, so that a reader sees either the old or the new content, even if
