@@ -1,6 +1,7 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.text.internal.TextFile;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.InvalidPathException;
@@ -30,9 +31,10 @@ final class Files {
   /**
    * Converts a path from the compose file to an absolute path.
    *
-   * @param variables the variables, of which {@code HOME} replaces a leading {@code ~}
-   * @throws IllegalArgumentException if the path is malformed, if it needs {@code HOME} and that is
-   *     not set, or if the compose text may not refer to files
+   * @param variables the variables, of which {@code HOME} replaces a leading {@code ~}. Without
+   *     {@code HOME}, as on Windows, {@code USERPROFILE} is used
+   * @throws IllegalArgumentException if the path is malformed, if it needs these variables and
+   *     neither is set, or if the compose text may not refer to files
    */
   Path resolve(String path, Map<String, String> variables) {
     if (directory == null) {
@@ -41,12 +43,11 @@ final class Files {
               + " 'content' of a config, an external secret or a named volume");
     }
     try {
-      if (path.equals("~") || path.startsWith("~/")) {
-        String home = variables.get("HOME");
+      if (path.equals("~") || path.startsWith("~/") || path.startsWith("~" + File.separator)) {
+        String home = variables.getOrDefault("HOME", variables.get("USERPROFILE"));
         if (home == null) {
           throw new IllegalArgumentException(
-              "begins with ~ but the variable HOME is not set; set HOME, or write an absolute"
-                  + " path");
+              "begins with ~ but the variable HOME is not set; set HOME (or USERPROFILE on Windows), or write an absolute path");
         }
         return Path.of(home + path.substring(1)).normalize();
       }

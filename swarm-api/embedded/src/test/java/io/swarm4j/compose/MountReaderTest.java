@@ -43,7 +43,23 @@ class MountReaderTest {
         .containsExactly("/srv/app/x", "/srv/y", "/home/me/z");
     assertThat(webFaults("volumes: ['~/z:/c']"))
         .containsExactly(
-            "c.yml:1:38: services.web.volumes[0]: '~/z' begins with ~ but the variable HOME is not set; set HOME, or write an absolute path");
+            "c.yml:1:38: services.web.volumes[0]: '~/z' begins with ~ but the variable HOME is not set; set HOME (or USERPROFILE on Windows), or write an absolute path");
+  }
+
+  @Test
+  void withoutHomeATildeIsTheUserProfileOfWindows() {
+    assertThat(homeWith(Map.of("USERPROFILE", "/Users/me"))).isEqualTo("/Users/me/z");
+    assertThat(homeWith(Map.of("USERPROFILE", "/Users/me", "HOME", "/home/me")))
+        .isEqualTo("/home/me/z");
+  }
+
+  private static String homeWith(Map<String, String> variables) {
+    Stack stack =
+        ComposeFile.read(
+            "c.yml",
+            "services: {web: {image: i, volumes: ['~/z:/c']}}",
+            ComposeOptions.builder("s").directory(Path.of("/srv")).environment(variables).build());
+    return stack.services().get(0).task().container().mounts().get(0).source();
   }
 
   @Test
