@@ -21,6 +21,7 @@ module io.swarm4j.core {
   exports io.swarm4j.agent.internal to
       io.swarm4j,
       io.swarm4j.docker,
+      io.swarm4j.engine,
       io.swarm4j.network,
       io.swarm4j.node,
       io.swarm4j.process,

@@ -19,6 +19,7 @@ import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -108,12 +109,17 @@ final class EngineConnection implements AutoCloseable {
     } catch (UnavailableException tooOld) {
       throw tooOld;
     } catch (RuntimeException failure) {
+      String remedy =
+          address.isLocal() && OperatingSystems.isWindows()
+              ? "an engine has a Unix socket only on Linux and macOS, so use its tcp:// address on Windows"
+              : "start the engine, or correct its address";
       throw new UnavailableException(
           "no Docker Engine answers at "
               + address
               + " ("
               + EngineFailures.text(failure)
-              + "); start the engine, or correct its address",
+              + "); "
+              + remedy,
           failure);
     }
   }

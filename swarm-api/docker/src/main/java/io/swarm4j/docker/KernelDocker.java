@@ -4,6 +4,7 @@ import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.PortProblem;
 import io.swarm4j.RuntimeFactory;
+import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
@@ -12,6 +13,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
 import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
@@ -169,6 +171,13 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
             "the host's address, because a node of an embedded swarm has no address of its own; use"
                 + " KernelDocker.on(engine, address)")
         .orThrow();
+    String system = HostFacts.platform().os();
+    if (!system.equals("linux")) {
+      throw new UnavailableException(
+          "the kernel's data plane needs Linux, but this JVM runs on "
+              + system
+              + "; use a DockerRuntime without the kernel's data plane");
+    }
     KernelPlane.require(namespace);
     DockerRuntime.Builder containers = DockerRuntime.builder(time, options.name()).engine(engine);
     settings.forEach(setter -> setter.accept(containers));

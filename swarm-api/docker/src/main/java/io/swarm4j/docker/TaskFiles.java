@@ -116,7 +116,8 @@ final class TaskFiles {
       throw EngineFailures.startFailed(
           "secrets and configs require a container engine on this machine that is reached through a"
               + " Unix socket, and the directory "
-              + MemoryFolder.MEMORY);
+              + MemoryFolder.MEMORY
+              + ", which only Linux has");
     }
     try {
       MemoryFolder.create(root);

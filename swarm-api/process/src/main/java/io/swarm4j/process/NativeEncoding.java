@@ -3,6 +3,7 @@ package io.swarm4j.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.model.Reason;
 import java.nio.charset.Charset;
 import java.util.List;
@@ -17,7 +18,7 @@ record NativeEncoding(Charset charset) {
   static final NativeEncoding OF_THIS_JVM = new NativeEncoding(ofThisJvm());
 
   private static Charset ofThisJvm() {
-    if (System.getProperty("os.name", "").startsWith("Windows")) {
+    if (OperatingSystems.isWindows()) {
       return UTF_8; // Windows passes arguments as Unicode, regardless of the code page.
     }
     String property = Runtime.version().feature() < 18 ? "file.encoding" : "sun.jnu.encoding";

@@ -9,6 +9,7 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
@@ -341,10 +342,11 @@ public final class ProcessRuntime implements Runtime {
     /**
      * Creates and starts the runtime, which locks its data folder until it is closed.
      *
-     * @throws UnavailableException if another runtime uses the folder, or if the folder cannot be
-     *     written
+     * @throws UnavailableException if another runtime uses the folder, if the folder cannot be
+     *     written, or if this JVM runs on Windows
      */
     public ProcessRuntime build() {
+      OperatingSystems.requireLinuxOrMacOs("programs, stand-ins and other host processes");
       DataDirectory data = DataDirectory.open(directory);
       try {
         return new ProcessRuntime(this, data);

@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultEventExecutorGroup;
 import io.netty.util.concurrent.EventExecutorGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.engine.internal.budget.BudgetedService;
 import io.swarm4j.engine.internal.budget.ClientConnections;
 import io.swarm4j.model.SwarmException;
@@ -151,13 +152,12 @@ public final class HttpServer implements AutoCloseable {
     ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
     Throwable failure = bound.cause();
     if (failure != null) {
+      String remedy =
+          unix && OperatingSystems.isWindows()
+              ? "Unix sockets are supported only on Linux and macOS, so listen on a TCP port on Windows"
+              : "choose another address, or stop the program that uses it";
       throw new UnavailableException(
-          "cannot listen on "
-              + address
-              + " ("
-              + failure.getMessage()
-              + "); choose another address, or stop the program that uses it",
-          failure);
+          "cannot listen on " + address + " (" + failure.getMessage() + "); " + remedy, failure);
     }
     channels.add(bound.channel());
     addresses.add(bound.channel().localAddress());
