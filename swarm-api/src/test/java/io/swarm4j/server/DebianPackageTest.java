@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.testing.Surroundings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,8 +47,24 @@ class DebianPackageTest {
       echo "the data is $(cat /var/lib/swarm4j/state)"
       """;
 
-  @Test
-  void anUpgradeKeepsTheSettingsAndAPurgeKeepsTheData(@TempDir Path folder) throws Exception {
+  /** Upgrades and removes the package, with a systemctl that only records its arguments. */
+  private static final String UNDER_POLICY =
+      """
+      mkdir -p /run/systemd/system /run/bin
+      printf '#!/bin/sh\\necho "$*" >> /run/calls\\n' > /run/bin/systemctl
+      printf '#!/bin/sh\\nexit STATUS\\n' > /usr/sbin/policy-rc.d
+      chmod +x /run/bin/systemctl /usr/sbin/policy-rc.d
+      export PATH=/run/bin:$PATH
+      dpkg -i --force-depends /run/1.deb
+      dpkg -i --force-depends /run/2.deb
+      dpkg --remove swarm4j
+      sed 's/^/systemctl: /' /run/calls
+      """;
+
+  @TempDir static Path folder;
+
+  @BeforeAll
+  static void buildTwoVersions() throws Exception {
     Surroundings.require(
         System.getProperty("user.name").equals("root") && Files.exists(Path.of("/usr/bin/dpkg")),
         "root on Debian");
@@ -55,9 +73,44 @@ class DebianPackageTest {
       run(make, "" + InstalledNodeTest.archive(), version, folder + "/" + version + ".deb");
     }
     Files.createDirectory(folder.resolve("overlay"));
+  }
 
-    assertThat(run("unshare", "-mnpf", "sh", "-ec", ENTER, "sh", folder.toString(), LIFE))
-        .contains("the data is kept");
+  @Test
+  void anUpgradeKeepsTheSettingsAndAPurgeKeepsTheData() throws Exception {
+    assertThat(inOverlay(LIFE)).contains("the data is kept");
+  }
+
+  @Test
+  void anUpgradeRestartsTheNodeAndARemovalStopsIt() throws Exception {
+    assertThat(callsOfSystemctl(0))
+        .containsExactly(
+            "try-restart swarm4j.service", "stop swarm4j.service", "disable swarm4j.service");
+  }
+
+  @Test
+  void theMachinesPolicyCanForbidTheRestartAndTheStop() throws Exception {
+    assertThat(callsOfSystemctl(101)).containsExactly("disable swarm4j.service");
+  }
+
+  @Test
+  void lintianFindsNoError() throws Exception {
+    Surroundings.require(Files.exists(Path.of("/usr/bin/lintian")), "lintian");
+
+    assertThat(run("lintian", "--fail-on", "error", folder + "/1.deb").lines())
+        .noneMatch(line -> line.startsWith("E: "));
+  }
+
+  /** Returns the calls that concern the node, if policy-rc.d exits with the given status. */
+  private static List<String> callsOfSystemctl(int policy) throws Exception {
+    return inOverlay(UNDER_POLICY.replace("STATUS", Integer.toString(policy)))
+        .lines()
+        .filter(line -> line.startsWith("systemctl: ") && line.endsWith("swarm4j.service"))
+        .map(line -> line.substring("systemctl: ".length()))
+        .toList();
+  }
+
+  private static String inOverlay(String script) throws Exception {
+    return run("unshare", "-mnpf", "sh", "-ec", ENTER, "sh", folder.toString(), script);
   }
 
   private static String run(String... command) throws Exception {
