@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [fast, full, integration, samples]
+        part: [fast, full, integration, samples, windows]
     runs-on: ubuntu-latest
     timeout-minutes: 75
     # The check installs Debian packages, and runs Docker Engines in network namespaces.
@@ -25,6 +25,8 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git iproute2 openjdk-17-jdk-headless procps unzip
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - if: matrix.part == 'windows' # The JDK for Windows comes from conda-forge.
+        uses: mamba-org/setup-micromamba@v2
       - run: bash .ci/run ${{ matrix.part }}
 
   other-systems:
