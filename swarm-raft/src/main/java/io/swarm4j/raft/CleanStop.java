@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.store.CorruptDataException;
+import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.internal.TextChecksum;
 import io.swarm4j.store.seal.SafeFile;
 import java.io.IOException;
@@ -42,13 +43,13 @@ final class CleanStop {
     }
     Files.createDirectories(file(group).getParent());
     SafeFile.write(file(group), (TextChecksum.line(text.toString()) + text).getBytes(UTF_8));
-    SafeFile.syncDirectory(group);
+    DirectorySync.sync(group);
   }
 
   /** Deletes the record of a clean shutdown. Call this method before Ratis modifies the log. */
   static void delete(Path group) throws IOException {
     if (Files.deleteIfExists(file(group))) {
-      SafeFile.syncDirectory(group.resolve("tmp"));
+      DirectorySync.sync(group.resolve("tmp"));
     }
   }
 

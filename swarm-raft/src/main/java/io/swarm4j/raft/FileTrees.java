@@ -1,6 +1,6 @@
 package io.swarm4j.raft;
 
-import io.swarm4j.store.seal.SafeFile;
+import io.swarm4j.store.internal.DirectorySync;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -45,6 +45,6 @@ final class FileTrees {
         }
       }
     }
-    SafeFile.syncDirectory(folder);
+    DirectorySync.sync(folder);
   }
 }

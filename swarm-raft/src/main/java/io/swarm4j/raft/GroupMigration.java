@@ -4,11 +4,11 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
-import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
 import java.io.IOException;
@@ -166,9 +166,9 @@ final class GroupMigration {
       managers.forEach(manager -> folders.put(manager, workshop.resolve(manager)));
       UUID group = new UUID(chance.nextLong(), chance.nextLong());
       Seeding.seed(folders, group, KeyRing.create(chance), state, time);
-      SafeFile.syncDirectory(workshop);
+      DirectorySync.sync(workshop);
       Files.move(workshop, directory.resolve(NEXT), StandardCopyOption.ATOMIC_MOVE);
-      SafeFile.syncDirectory(directory);
+      DirectorySync.sync(directory);
     } catch (IOException failed) {
       throw new UnavailableException(
           "the swarm in "
@@ -206,7 +206,7 @@ final class GroupMigration {
         }
         Files.move(next.resolve(manager), place);
       }
-      SafeFile.syncDirectory(directory);
+      DirectorySync.sync(directory);
       LocalFiles.deleteTree(next);
     } catch (IOException failed) {
       throw new UnavailableException(

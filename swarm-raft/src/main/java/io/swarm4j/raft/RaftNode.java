@@ -20,7 +20,7 @@ import io.swarm4j.raft.internal.ratis.RatisDisk;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.Log.Replica;
-import io.swarm4j.store.seal.SafeFile;
+import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Loop;
 import java.io.IOException;
@@ -265,7 +265,8 @@ final class RaftNode implements AutoCloseable {
       Path folder = GroupFolders.of(options.directory(), options.group());
       CleanStop.delete(folder);
       if (MemberFile.isMissing(options.directory())) {
-        List.of(folder.resolve(LogFiles.ENTRIES), folder).forEach(SafeFile::syncDirectory);
+        DirectorySync.sync(folder.resolve(LogFiles.ENTRIES));
+        DirectorySync.sync(folder);
         newMember().write(options.directory());
       }
     }

@@ -7,12 +7,12 @@ import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.NewerDataException;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
-import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.store.seal.SealedState;
 import io.swarm4j.store.seal.UnlockKey;
@@ -94,7 +94,7 @@ public final class RaftRecovery {
           workshop.resolve(group.toString()),
           GroupFolders.ready(plan.directory(), group),
           StandardCopyOption.ATOMIC_MOVE);
-      SafeFile.syncDirectory(plan.directory());
+      DirectorySync.sync(plan.directory());
       // Commits the recovery by writing the new Raft group's id to the member file. If the process
       // stops after this write, the next start finishes replacing the old group's directory with
       // the new group's directory.
@@ -128,7 +128,7 @@ public final class RaftRecovery {
       }
       var unused = new SnapshotFile(sealOf(key)).write(temporary, state);
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      SafeFile.syncDirectory(file.resolveSibling("."));
+      DirectorySync.sync(file.resolveSibling("."));
     } catch (IOException failed) {
       throw new UnavailableException(
           file + " cannot be written: " + FileErrors.reason(failed, file), failed);

@@ -3,8 +3,8 @@ package io.swarm4j.raft;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.View;
 import io.swarm4j.store.file.HistoryRoom;
+import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.internal.LocalFiles;
-import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.store.seal.Seal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -175,8 +175,8 @@ final class RaftSnapshots implements AutoCloseable {
   }
 
   /** Rescans the snapshot directory after a snapshot from the leader has been installed. */
-  void reopen() {
-    SafeFile.syncDirectory(folder().resolveSibling("."));
+  void reopen() throws IOException {
+    DirectorySync.sync(folder().resolveSibling("."));
     storage.loadLatestSnapshot();
   }
 
@@ -357,7 +357,7 @@ final class RaftSnapshots implements AutoCloseable {
     MD5FileUtil.saveMD5File(target.toFile(), digest);
     // Sync first, because the files that this snapshot replaces may be deleted as soon as it is
     // registered.
-    SafeFile.syncDirectory(folder());
+    DirectorySync.sync(folder());
     storage.updateLatestSnapshot(
         new SingleFileSnapshotInfo(new FileInfo(target, digest), at.getTerm(), at.getIndex()));
     return Files.size(target);

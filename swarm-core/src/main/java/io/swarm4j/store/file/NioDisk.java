@@ -1,7 +1,7 @@
 package io.swarm4j.store.file;
 
+import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.internal.LocalFiles;
-import io.swarm4j.store.seal.SafeFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,7 +36,7 @@ final class NioDisk implements Disk {
       for (Path parent = directory.toAbsolutePath().getParent();
           parent != null && parent.startsWith(existing);
           parent = parent.getParent()) {
-        SafeFile.syncDirectory(parent);
+        DirectorySync.sync(parent);
       }
     }
     return new NioDisk(directory.toRealPath());

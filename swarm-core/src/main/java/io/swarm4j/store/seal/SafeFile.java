@@ -1,6 +1,7 @@
 package io.swarm4j.store.seal;
 
 import io.swarm4j.model.Internal;
+import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,18 +32,18 @@ public final class SafeFile {
       out.force(true);
     }
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    syncDirectory(file.resolveSibling("."));
+    DirectorySync.sync(file.resolveSibling("."));
   }
 
   /**
-   * Syncs a directory so that preceding renames are durable. Does nothing if the platform cannot
-   * open or sync directories.
+   * Syncs a directory so that preceding renames are durable. Ignores any failure, so the project's
+   * own code calls {@code DirectorySync} instead.
    */
   public static void syncDirectory(Path directory) {
-    try (FileChannel open = FileChannel.open(directory, StandardOpenOption.READ)) {
-      open.force(true);
-    } catch (IOException notPossible) {
-      // Windows cannot open directories, and does not need to sync them.
+    try {
+      DirectorySync.sync(directory);
+    } catch (IOException ignored) {
+      // The released signature of this method declares no exception.
     }
   }
 }

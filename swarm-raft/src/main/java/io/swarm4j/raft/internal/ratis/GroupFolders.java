@@ -1,6 +1,6 @@
 package io.swarm4j.raft.internal.ratis;
 
-import io.swarm4j.store.seal.SafeFile;
+import io.swarm4j.store.internal.DirectorySync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,7 @@ public final class GroupFolders {
     if (Files.exists(ready(directory, own))) {
       Files.move(ready(directory, own), directory.resolve(own.toString()));
     }
-    SafeFile.syncDirectory(directory);
+    DirectorySync.sync(directory);
   }
 
   private static boolean isGroup(String name) {
