@@ -34,6 +34,7 @@ class ArchitectureTest {
         Rules.modelNeedsNothing(),
         Rules.noCyclesInCore(),
         Rules.hostIsInNoCycle(),
+        Rules.noCyclesInNode(),
         Rules.packagesDoNotUse(
             packages("store"), packages("orchestrator", "dispatcher", "agent", "sim")),
         Rules.packagesDoNotUse(packages("orchestrator"), packages("dispatcher", "agent", "sim")),

@@ -109,6 +109,11 @@ final class Rules {
         .because("the API classes build on Host, and Host builds on the classes below it");
   }
 
+  /** Treats every package of swarm-node as a slice of its own, including the API package. */
+  static ArchRule noCyclesInNode() {
+    return slices().assignedFrom(new NodePackages()).should().beFreeOfCycles();
+  }
+
   static ArchRule timeThreadsAndChanceComeFromOnePackage() {
     return classes()
         .that()

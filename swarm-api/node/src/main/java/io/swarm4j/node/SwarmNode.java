@@ -17,23 +17,22 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.AddressSelection;
+import io.swarm4j.node.internal.Bootstrap;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
-import io.swarm4j.node.internal.NodeDirectory;
-import io.swarm4j.node.internal.NodeDirectory.Memory;
-import io.swarm4j.node.internal.NodeSettings;
-import io.swarm4j.node.internal.Relocation;
-import io.swarm4j.node.internal.membership.Bootstrap;
+import io.swarm4j.node.internal.Recovery;
+import io.swarm4j.node.internal.config.AddressSelection;
+import io.swarm4j.node.internal.config.HostPort;
+import io.swarm4j.node.internal.config.NodeDirectory;
+import io.swarm4j.node.internal.config.NodeDirectory.Memory;
+import io.swarm4j.node.internal.config.NodeSettings;
+import io.swarm4j.node.internal.config.Relocation;
 import io.swarm4j.node.internal.membership.DataPlanes;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.membership.ManagerGroup;
 import io.swarm4j.node.internal.membership.ManagerLoss;
-import io.swarm4j.node.internal.membership.Recovery;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.OwnCredentials;
-import io.swarm4j.node.internal.pki.SwarmSecurity;
-import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeIdentity;
@@ -294,10 +293,12 @@ public final class SwarmNode implements AutoCloseable {
    */
   public NodeIdentity init(EntryOptions options, ClusterSpec cluster) {
     requireUnconfigured();
-    return found(
-        AddressSelection.of(configuredSettings.addresses()).with(options),
-        cluster,
-        options.availability());
+    return found(addresses(options), cluster, options.availability());
+  }
+
+  private AddressSelection addresses(EntryOptions options) {
+    return AddressSelection.of(configuredSettings.addresses())
+        .with(options.listen(), options.advertise(), options.dataAddress());
   }
 
   synchronized NodeIdentity found(
@@ -412,8 +413,7 @@ public final class SwarmNode implements AutoCloseable {
     requireNoMember();
     JoinToken parsed = JoinToken.parse(token);
     List<HostPort> addresses = managers.stream().map(HostPort::parse).toList();
-    AddressSelection places =
-        AddressSelection.of(configuredSettings.addresses()).with(options).settle(managers);
+    AddressSelection places = addresses(options).settle(managers);
     NodeSettings chosen = configuredSettings.with(places.inUse(), configuredSettings.cluster());
     DataPlanes.requireAddress(chosen);
     TlsWarmUp.end();

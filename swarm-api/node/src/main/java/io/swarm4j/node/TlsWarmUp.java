@@ -1,7 +1,7 @@
 package io.swarm4j.node;
 
-import io.swarm4j.node.internal.NodeSettings;
-import io.swarm4j.node.internal.membership.Bootstrap;
+import io.swarm4j.node.internal.Bootstrap;
+import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.time.Time;
 import java.util.concurrent.CountDownLatch;

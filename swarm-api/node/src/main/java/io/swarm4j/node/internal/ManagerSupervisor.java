@@ -3,6 +3,7 @@ package io.swarm4j.node.internal;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.rpc.DuplicateNodeException;
 import io.swarm4j.node.internal.rpc.LeaderCalls;

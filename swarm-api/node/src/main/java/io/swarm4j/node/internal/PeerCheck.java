@@ -6,7 +6,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription.Relay;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.network.dataplane.Difference;
-import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.config.HostPort;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

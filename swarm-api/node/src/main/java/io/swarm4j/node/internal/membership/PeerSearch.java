@@ -2,7 +2,7 @@ package io.swarm4j.node.internal.membership;
 
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.KnownManagers;
 import io.swarm4j.node.internal.rpc.ManagerClient;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;

@@ -1,6 +1,6 @@
 /**
- * <strong>Not API.</strong> Cluster membership: creating, joining and leaving a swarm, the Raft
- * group of the managers, and recovery. Start with {@link
+ * <strong>Not API.</strong> Cluster membership: joining and leaving a swarm, renewing a node's
+ * certificate, and the Raft group of the managers. Start with {@link
  * io.swarm4j.node.internal.membership.JoinService} and {@link
  * io.swarm4j.node.internal.membership.ManagerGroup}.
  */

@@ -1,7 +1,7 @@
 package io.swarm4j.node.internal.pki;
 
 import io.swarm4j.model.NodeDescription;
-import io.swarm4j.node.internal.NodeDirectory;
+import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.Trust;

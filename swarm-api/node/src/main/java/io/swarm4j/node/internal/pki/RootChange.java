@@ -66,7 +66,7 @@ public final class RootChange implements Reconciler {
    *
    * @throws ConflictException if the key of the current root is kept by an external authority
    */
-  static Authority begin(Authority authority, CertificateAuthority to, Time time) {
+  public static Authority begin(Authority authority, CertificateAuthority to, Time time) {
     Authority settled = authority.withRotation(null);
     if (SwarmAuthority.isExternal(settled)) {
       throw new ConflictException(
@@ -89,7 +89,7 @@ public final class RootChange implements Reconciler {
    *
    * @throws ConflictException if some nodes do not support the required feature level
    */
-  static Cluster fitFor(CertificateAuthority next, Cluster cluster, Collection<Node> nodes) {
+  public static Cluster fitFor(CertificateAuthority next, Cluster cluster, Collection<Node> nodes) {
     if (next.key() instanceof ECKey || cluster.featureLevel() >= RSA_ROOTS) {
       return cluster;
     }

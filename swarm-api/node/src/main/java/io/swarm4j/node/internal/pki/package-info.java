@@ -1,8 +1,7 @@
 /**
  * <strong>Not API.</strong> The public key infrastructure of a swarm: the certificate authority,
- * mutual TLS, certificate renewal, root rotation and autolock. Start with {@link
- * io.swarm4j.node.internal.pki.NodeTls} and {@link
- * io.swarm4j.node.internal.pki.CertificateAuthority}.
+ * mutual TLS, root rotation and autolock. Start with {@link io.swarm4j.node.internal.pki.NodeTls}
+ * and {@link io.swarm4j.node.internal.pki.CertificateAuthority}.
  */
 @NullMarked
 package io.swarm4j.node.internal.pki;

@@ -6,6 +6,7 @@ import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.relay.RelayPeers.Peer;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
+import io.swarm4j.node.internal.rpc.RelayProtocol;
 import io.swarm4j.node.internal.rpc.Versions;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;

@@ -1,10 +1,10 @@
 package io.swarm4j.node.internal.relay;
 
 import io.swarm4j.model.NodeId;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
-import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;

@@ -6,6 +6,7 @@ import io.swarm4j.event.AuditReport.Part;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
 import io.swarm4j.node.internal.rpc.NodeProtocol.AuditRequest;
 import java.time.Duration;

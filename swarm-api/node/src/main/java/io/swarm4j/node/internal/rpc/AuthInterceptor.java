@@ -4,7 +4,6 @@ import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.node.internal.pki.NodeTls;
-import io.swarm4j.node.internal.relay.RelayProtocol;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.time.Time;
@@ -39,16 +38,17 @@ public final class AuthInterceptor implements ServerInterceptor {
   /**
    * The authenticated identity of the caller. It is absent for methods that need no certificate.
    */
-  static final Context.Key<NodeIdentity> CALLER = Context.key("swarm4j-caller");
+  public static final Context.Key<NodeIdentity> CALLER = Context.key("swarm4j-caller");
 
   /**
    * The id that distinguishes the calling process from other processes of the same node, or null if
    * the caller sent none.
    */
-  static final Context.Key<@Nullable String> INCARNATION = Context.key("swarm4j-incarnation");
+  public static final Context.Key<@Nullable String> INCARNATION =
+      Context.key("swarm4j-incarnation");
 
   /** The protocol versions that the caller supports. */
-  static final Context.Key<Versions> VERSIONS = Context.key("swarm4j-versions");
+  public static final Context.Key<Versions> VERSIONS = Context.key("swarm4j-versions");
 
   /** The methods that can be called without a node certificate. */
   static final Set<String> UNAUTHENTICATED =

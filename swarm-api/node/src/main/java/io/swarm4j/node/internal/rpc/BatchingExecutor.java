@@ -13,14 +13,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * response, costs more than processing one heartbeat. This class is thread-safe and preserves the
  * order of the work.
  */
-final class BatchingExecutor implements Executor {
+public final class BatchingExecutor implements Executor {
   private static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
   private final Loop loop;
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean planned = new AtomicBoolean();
 
-  BatchingExecutor(Loop loop) {
+  public BatchingExecutor(Loop loop) {
     this.loop = loop;
   }
 

@@ -10,7 +10,7 @@ import io.swarm4j.model.UnavailableException;
 public final class DuplicateNodeException extends UnavailableException {
   private static final long serialVersionUID = 1L;
 
-  DuplicateNodeException(NodeId node) {
+  public DuplicateNodeException(NodeId node) {
     this(
         "another process holds a session as node "
             + node

@@ -2,6 +2,7 @@ package io.swarm4j.node.internal.rpc;
 
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.time.Chance;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,6 +2,7 @@ package io.swarm4j.node.internal.rpc;
 
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;

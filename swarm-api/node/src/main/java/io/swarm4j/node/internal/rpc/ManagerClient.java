@@ -1,6 +1,7 @@
 package io.swarm4j.node.internal.rpc;
 
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.config.HostPort;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -4,6 +4,7 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.pki.ClusterSecret;
 import io.swarm4j.node.internal.pki.ClusterSecret.Session;
 import io.swarm4j.node.internal.pki.ClusterSecret.Side;

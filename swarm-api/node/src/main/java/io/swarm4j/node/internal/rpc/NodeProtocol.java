@@ -63,13 +63,13 @@ public final class NodeProtocol {
    * The header that distinguishes the calling process from other processes with the same node
    * identity.
    */
-  static final Metadata.Key<String> INCARNATION = text("swarm4j-incarnation");
+  public static final Metadata.Key<String> INCARNATION = text("swarm4j-incarnation");
 
   /**
    * The header in which a reconnecting node sends the {@link StateChecksums} of its copy of the
    * network state. The leader then needs to send only the differences.
    */
-  static final Metadata.Key<byte[]> CHECKSUMS =
+  public static final Metadata.Key<byte[]> CHECKSUMS =
       Metadata.Key.of("swarm4j-checksums-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   /**
@@ -370,7 +370,7 @@ public final class NodeProtocol {
   public record FromStream(long stream, FromTask part) {}
 
   /** A request for a manager's audit trail. */
-  record AuditRequest() {}
+  public record AuditRequest() {}
 
   /**
    * A request to resolve a name on behalf of a task.

@@ -4,6 +4,7 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromStream;
@@ -58,7 +59,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /** The handlers for the methods of {@link NodeProtocol}. */
-  interface Calls {
+  public interface Calls {
     CompletionStage<NodeProtocol.Admission> join(NodeProtocol.JoinRequest request);
 
     CompletionStage<NodeProtocol.Certified> renew(NodeProtocol.RenewRequest request);

@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * queue overflows because the node does not read, the call is closed, and the node is brought up to
  * date when it reconnects. This class is thread-safe.
  */
-final class Outbox<A> {
+public final class Outbox<A> {
   /** The maximum number of messages that are queued for a node that is not reading. */
   private static final int MAX_WAITING = 1024;
 
@@ -20,7 +20,7 @@ final class Outbox<A> {
   private boolean closed;
 
   /** Creates a bounded queue for the call, and sends the response headers. */
-  Outbox(ServerCall<?, A> call) {
+  public Outbox(ServerCall<?, A> call) {
     this(call, MAX_WAITING);
   }
 
@@ -37,7 +37,7 @@ final class Outbox<A> {
     return new Outbox<>(call, Integer.MAX_VALUE);
   }
 
-  synchronized void send(A message) {
+  public synchronized void send(A message) {
     if (closed) {
       return;
     }
@@ -55,14 +55,14 @@ final class Outbox<A> {
   }
 
   /** Sends queued messages for as long as the call is ready to accept them. */
-  synchronized void drain() {
+  public synchronized void drain() {
     while (!closed && !waiting.isEmpty() && call.isReady()) {
       call.sendMessage(waiting.remove());
     }
   }
 
   /** Closes the call and discards the queued messages. This method is idempotent. */
-  synchronized void close(Status status, Metadata trailers) {
+  public synchronized void close(Status status, Metadata trailers) {
     if (!closed) {
       closed = true;
       waiting.clear();
@@ -71,7 +71,7 @@ final class Outbox<A> {
   }
 
   /** Discards the queued messages, because the caller has cancelled the call. */
-  synchronized void cancelled() {
+  public synchronized void cancelled() {
     closed = true;
     waiting.clear();
   }

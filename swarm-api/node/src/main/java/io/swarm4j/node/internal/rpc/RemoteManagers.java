@@ -3,6 +3,7 @@ package io.swarm4j.node.internal.rpc;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.time.Chance;
 import java.util.ArrayDeque;

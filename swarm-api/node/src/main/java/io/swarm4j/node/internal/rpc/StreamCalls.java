@@ -22,12 +22,12 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * <p>The amount of buffered data is bounded by the flow-control credit that the two ends of each
  * stream grant each other.
  */
-final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
+public final class StreamCalls implements ServerCallHandler<ToStream, FromStream> {
   private static final NodeStreams.Stream OPENING = part -> {};
 
   private final Manager manager;
 
-  StreamCalls(Manager manager) {
+  public StreamCalls(Manager manager) {
     this.manager = manager;
   }
 

@@ -41,7 +41,7 @@ public record Versions(int oldest, int newest) {
    * the range can decode it. Returns null if the conversion is impossible, in which case the
    * message must not be sent.
    */
-  <T> @Nullable T downgrade(Class<T> type, T message) {
+  public <T> @Nullable T downgrade(Class<T> type, T message) {
     try {
       return CODEC.atLevel(type, message, newest);
     } catch (FeatureLevelException unknown) {

@@ -1,6 +1,6 @@
 /**
- * <strong>Not API.</strong> The gRPC protocol between nodes: its methods, server, client,
- * authentication and sessions. Start with {@link io.swarm4j.node.internal.rpc.NodeProtocol}.
+ * <strong>Not API.</strong> The gRPC protocol between nodes: its methods, server, client and
+ * authentication. Start with {@link io.swarm4j.node.internal.rpc.NodeProtocol}.
  */
 @NullMarked
 package io.swarm4j.node.internal.rpc;

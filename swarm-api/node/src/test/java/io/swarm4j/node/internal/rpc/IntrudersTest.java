@@ -25,6 +25,8 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.OffsetTime;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.TestNodes;
+import io.swarm4j.node.internal.SessionCalls;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.forwarding.LeaderStreams;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.NodeTls;

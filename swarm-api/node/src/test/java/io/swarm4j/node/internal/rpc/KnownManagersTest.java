@@ -2,6 +2,7 @@ package io.swarm4j.node.internal.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.VirtualTime;
 import java.util.ArrayList;

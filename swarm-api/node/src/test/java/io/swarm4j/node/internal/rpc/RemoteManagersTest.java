@@ -11,6 +11,7 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Payload;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.TestNodes;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.NodeTls;

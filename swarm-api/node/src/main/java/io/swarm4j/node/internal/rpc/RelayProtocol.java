@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal.relay;
+package io.swarm4j.node.internal.rpc;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -14,21 +14,21 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * the bytes that either side sends. An empty message means that the sender has no more data.
  */
 public final class RelayProtocol {
-  static final String SERVICE = "swarm4j.Relay";
+  public static final String SERVICE = "swarm4j.Relay";
 
   /** The header with the id of the target task. */
-  static final Metadata.Key<String> TASK =
+  public static final Metadata.Key<String> TASK =
       Metadata.Key.of("swarm4j-task", Metadata.ASCII_STRING_MARSHALLER);
 
   /** The header with the target address and port of the task. */
-  static final Metadata.Key<String> PLACE =
+  public static final Metadata.Key<String> PLACE =
       Metadata.Key.of("swarm4j-place", Metadata.ASCII_STRING_MARSHALLER);
 
   /**
    * The header that marks a call as a probe, which only checks whether the task accepts
    * connections.
    */
-  static final Metadata.Key<String> PROBE =
+  public static final Metadata.Key<String> PROBE =
       Metadata.Key.of("swarm4j-probe", Metadata.ASCII_STRING_MARSHALLER);
 
   public static final MethodDescriptor<byte[], byte[]> CONNECT =

@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal.rpc;
+package io.swarm4j.node.internal;
 
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
@@ -8,7 +8,14 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.node.internal.networkstate.NetworkStatePublisher;
 import io.swarm4j.node.internal.networkstate.NetworkSubscription;
+import io.swarm4j.node.internal.rpc.AuthInterceptor;
+import io.swarm4j.node.internal.rpc.BatchingExecutor;
+import io.swarm4j.node.internal.rpc.DuplicateNodeException;
+import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
+import io.swarm4j.node.internal.rpc.Outbox;
+import io.swarm4j.node.internal.rpc.StateChecksums;
+import io.swarm4j.node.internal.rpc.Versions;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal.pki;
+package io.swarm4j.node;
 
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.api.ClusterApi;
@@ -9,8 +9,9 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.NodeRole;
-import io.swarm4j.node.NewSecrets;
 import io.swarm4j.node.internal.membership.JoinService;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.pki.RootChange;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.store.State;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Reads and rotates the join tokens, the root certificate and the unlock key. A method that changes
  * the state blocks until the change is committed.
  */
-public record SwarmSecurity(Host host, Time time) {
+record SwarmSecurity(Host host, Time time) {
 
   private Cluster change(UnaryOperator<Cluster> change) {
     return host.join(host.submit(tx -> tx.put(change.apply(tx.cluster()))));
@@ -44,11 +45,11 @@ public record SwarmSecurity(Host host, Time time) {
     return JoinService.authority(host.view());
   }
 
-  public String joinToken(NodeRole role) {
+  String joinToken(NodeRole role) {
     return token(authority(), authority().standing(role));
   }
 
-  public String issue(NodeRole role, @Nullable Instant expires, boolean singleUse) {
+  String issue(NodeRole role, @Nullable Instant expires, boolean singleUse) {
     JoinSecret secret = new JoinSecret(role, JoinToken.newSecret(), expires, singleUse);
     return token(authority(change(with(secret))), secret);
   }
@@ -61,15 +62,15 @@ public record SwarmSecurity(Host host, Time time) {
     return JoinToken.of(Certificates.parse(authority.root()).get(0), secret.secret()).text();
   }
 
-  public String root() {
+  String root() {
     return authority().root();
   }
 
-  public boolean isRootChanging() {
+  boolean isRootChanging() {
     return authority().rotation() != null;
   }
 
-  public void rotateRoot(CertificateAuthority next) {
+  void rotateRoot(CertificateAuthority next) {
     BiFunction<State, Cluster, Cluster> change = changing(next);
     host.join(host.submit(tx -> tx.put(change.apply(tx, tx.cluster()))));
   }
@@ -98,12 +99,12 @@ public record SwarmSecurity(Host host, Time time) {
     return begun;
   }
 
-  public Optional<String> unlockKey() {
+  Optional<String> unlockKey() {
     return Optional.ofNullable(host.view().cluster().unlockKey())
         .map(key -> UnlockKey.of(key).text());
   }
 
-  public String rotateUnlockKey() {
+  String rotateUnlockKey() {
     UnlockKey fresh = UnlockKey.create(Chance.secure());
     change(with(fresh));
     return fresh.text();
@@ -130,7 +131,7 @@ public record SwarmSecurity(Host host, Time time) {
    * Updates the cluster spec and rotates the requested join tokens, unlock key and root
    * certificate, all in one transaction.
    */
-  public void update(long version, ClusterSpec spec, NewSecrets secrets) {
+  void update(long version, ClusterSpec spec, NewSecrets secrets) {
     List<UnaryOperator<Cluster>> changes = new ArrayList<>();
     for (NodeRole role : secrets.tokens()) {
       changes.add(with(new JoinSecret(role, JoinToken.newSecret(), null, false)));

@@ -1,7 +1,5 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.node.internal.config;
 
-import io.swarm4j.node.EntryOptions;
-import io.swarm4j.node.internal.rpc.HostPort;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,15 +22,13 @@ public record NodeAddresses(
   private static final HostPort ANYWHERE = new HostPort("0.0.0.0", HostPort.DEFAULT_PORT);
   private static final Set<String> ANY = Set.of("0.0.0.0", "::", "*");
 
-  /**
-   * Returns a copy in which the addresses that {@code options} specifies replace the current
-   * addresses.
-   */
-  NodeAddresses with(EntryOptions options) {
+  /** Returns a copy in which each argument that is not null replaces the current address. */
+  NodeAddresses with(
+      @Nullable String newListen, @Nullable String newAdvertise, @Nullable String newDataAddress) {
     return new NodeAddresses(
-        options.listen() == null ? listen : HostPort.parse(options.listen(), listener().port()),
-        options.advertise() == null ? advertise : HostPort.parse(options.advertise(), 0),
-        options.dataAddress() == null ? dataAddress : options.dataAddress());
+        newListen == null ? listen : HostPort.parse(newListen, listener().port()),
+        newAdvertise == null ? advertise : HostPort.parse(newAdvertise, 0),
+        newDataAddress == null ? dataAddress : newDataAddress);
   }
 
   /** Returns the listen address, which is {@code 0.0.0.0:2377} by default. */

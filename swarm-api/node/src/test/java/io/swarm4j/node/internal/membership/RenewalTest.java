@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal.pki;
+package io.swarm4j.node.internal.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,9 @@ import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.NodeDirectory;
+import io.swarm4j.node.internal.config.NodeDirectory;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
 import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
 import io.swarm4j.security.Certificates;

@@ -1,7 +1,6 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.node.internal.config;
 
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.rpc.HostPort;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.Inet4Address;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param routes returns the source address that the host uses to reach a peer, or null if there is
  *     no route
  */
-record HostAddresses(
+public record HostAddresses(
     List<Entry> all, Set<String> links, Function<HostPort, @Nullable String> routes) {
   /** Matches the names of container bridges and interfaces, which other machines cannot reach. */
   private static final Pattern OF_CONTAINERS =
@@ -43,7 +42,7 @@ record HostAddresses(
    * Reads the current addresses of this host. For each interface, addresses with a subnet come
    * before single-host addresses, which are typically floating IPs.
    */
-  static HostAddresses read() {
+  public static HostAddresses read() {
     List<Entry> all = new ArrayList<>();
     Set<String> links = new HashSet<>();
     try {
@@ -95,7 +94,7 @@ record HostAddresses(
    * Returns whether the host uses {@code address} as the source address for reaching {@code
    * address}, which proves that the address is local.
    */
-  static boolean isOwnSource(String address) {
+  public static boolean isOwnSource(String address) {
     return address.equals(source(new HostPort(address, HostPort.DEFAULT_PORT)));
   }
 

@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.node.internal.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,10 +1,8 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.node.internal.config;
 
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.EntryOptions;
-import io.swarm4j.node.internal.rpc.HostPort;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
@@ -43,8 +41,10 @@ public record AddressSelection(
    * the user specified earlier. Call {@link #settle} on the copy to choose the concrete addresses
    * that the node will use.
    */
-  public AddressSelection with(EntryOptions options) {
-    return new AddressSelection(inUse, named.with(options), configured, link);
+  public AddressSelection with(
+      @Nullable String listen, @Nullable String advertise, @Nullable String dataAddress) {
+    return new AddressSelection(
+        inUse, named.with(listen, advertise, dataAddress), configured, link);
   }
 
   /**

@@ -1,8 +1,10 @@
-package io.swarm4j.node.internal.pki;
+package io.swarm4j.node.internal.membership;
 
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
 import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;

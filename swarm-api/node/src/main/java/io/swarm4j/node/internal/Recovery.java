@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal.membership;
+package io.swarm4j.node.internal;
 
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Authority;
@@ -9,10 +9,9 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
-import io.swarm4j.node.internal.ManagerPart;
-import io.swarm4j.node.internal.NodeDirectory;
-import io.swarm4j.node.internal.NodeDirectory.Memory;
-import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.config.NodeDirectory;
+import io.swarm4j.node.internal.config.NodeDirectory.Memory;
+import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.SwarmAuthority;
 import io.swarm4j.raft.RaftRecovery;

@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal.rpc;
+package io.swarm4j.node.internal.config;
 
 import io.swarm4j.model.Check;
 import java.net.InetSocketAddress;

@@ -1,9 +1,8 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.node.internal.config;
 
 import io.swarm4j.Admission;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.model.ClusterSpec;
-import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.security.CertificateIssuer;
 import io.swarm4j.stream.AccessPolicy;

@@ -1,6 +1,5 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.node.internal.config;
 
-import io.swarm4j.node.internal.rpc.HostPort;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.node.internal.config;
 
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.assembly.DataDirectories;
@@ -111,7 +111,7 @@ public final class NodeDirectory implements AutoCloseable {
       this(hostname, address, managers, "", Map.of());
     }
 
-    Memory withManagers(List<String> known) {
+    public Memory withManagers(List<String> known) {
       return new Memory(hostname, address, known, raft, peers);
     }
 
@@ -146,7 +146,7 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /** Returns the file in which the node saves the network state of its data plane. */
-  Path networkState() {
+  public Path networkState() {
     return path.resolve(NETWORK);
   }
 
@@ -265,7 +265,7 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /** Reads the node's saved addresses, or returns null if none are saved. */
-  @Nullable AddressSelection addressSelection() {
+  public @Nullable AddressSelection addressSelection() {
     Path file = path.resolve(PLACES);
     if (!Files.exists(file)) {
       return null;
@@ -437,11 +437,11 @@ public final class NodeDirectory implements AutoCloseable {
    * it for a shutdown. The request may not have reached the leader, so the node is not necessarily
    * drained.
    */
-  boolean isDrained() {
+  public boolean isDrained() {
     return Files.exists(path.resolve(DRAINED));
   }
 
-  void saveDrained(boolean drained) {
+  public void saveDrained(boolean drained) {
     if (drained) {
       replace(DRAINED, "");
       return;
@@ -458,7 +458,7 @@ public final class NodeDirectory implements AutoCloseable {
    * Deletes the Raft log of a node that is no longer a manager. If the node was locked, its private
    * key is saved without encryption first.
    */
-  synchronized void clearLog() {
+  public synchronized void clearLog() {
     try {
       if (unlockKey() != null) {
         save(credentials(), List.of());

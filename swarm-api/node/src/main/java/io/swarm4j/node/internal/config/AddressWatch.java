@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.node.internal.config;
 
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.time.Loop;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * address is replaced if it was chosen automatically or through an interface name. Otherwise the
  * loss is reported as a problem.
  */
-final class AddressWatch {
+public final class AddressWatch {
   private static final Logger LOG = LoggerFactory.getLogger(AddressWatch.class);
   static final Duration PERIOD = Duration.ofSeconds(2);
 
@@ -49,7 +49,7 @@ final class AddressWatch {
    *     host}, which lists the interface of every container
    * @param moved is called on the loop with the new addresses
    */
-  AddressWatch(
+  public AddressWatch(
       String node,
       AddressSelection selection,
       Loop loop,
@@ -64,7 +64,7 @@ final class AddressWatch {
     this.moved = moved;
   }
 
-  void start() {
+  public void start() {
     if (!inUse().allMatch(each -> AddressSelection.isLoopback(each) || each.equals("0.0.0.0"))) {
       loop.execute(this::check);
     }
@@ -74,7 +74,7 @@ final class AddressWatch {
    * Returns a message for each address that the host has lost. This method can be called from any
    * thread.
    */
-  List<String> troubles() {
+  public List<String> troubles() {
     return troubles;
   }
 

@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal.membership;
+package io.swarm4j.node.internal;
 
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.internal.Host;
@@ -15,9 +15,8 @@ import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.AddressPlan;
-import io.swarm4j.node.internal.ManagerPart;
-import io.swarm4j.node.internal.NodeDirectory.Memory;
-import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.config.NodeDirectory.Memory;
+import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.RootChange;
 import io.swarm4j.node.internal.pki.SwarmAuthority;

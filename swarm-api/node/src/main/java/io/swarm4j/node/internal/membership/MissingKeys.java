@@ -1,8 +1,9 @@
-package io.swarm4j.node.internal.pki;
+package io.swarm4j.node.internal.membership;
 
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;

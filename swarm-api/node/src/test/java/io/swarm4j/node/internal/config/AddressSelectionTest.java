@@ -1,12 +1,9 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.node.internal.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.InvalidSpecException;
-import io.swarm4j.model.Node.Availability;
-import io.swarm4j.node.EntryOptions;
-import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.time.VirtualTime;
 import java.io.IOException;
 import java.io.StringReader;
@@ -45,9 +42,7 @@ class AddressSelectionTest {
   }
 
   private AddressSelection join(NodeAddresses configured, String advertise, String data) {
-    return AddressSelection.of(configured)
-        .with(new EntryOptions(null, advertise, data, Availability.ACTIVE))
-        .settle(host, MANAGERS);
+    return AddressSelection.of(configured).with(null, advertise, data).settle(host, MANAGERS);
   }
 
   private AddressSelection restart(AddressSelection before, NodeAddresses configured) {

@@ -1,7 +1,6 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.node.internal.config;
 
-import io.swarm4j.node.internal.NodeDirectory.Memory;
-import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.config.NodeDirectory.Memory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
