@@ -171,7 +171,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     if (recovered) {
       file.save(Phase.FORMED, members);
     } else if (file.phase() == Phase.ENTERING) {
-      directory.clear();
+      node.discard();
       file.delete();
     }
     Memory memory = directory.savedMembership();

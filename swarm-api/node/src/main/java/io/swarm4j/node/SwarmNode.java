@@ -20,6 +20,10 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.Bootstrap;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
+import io.swarm4j.node.internal.NodeLifecycle;
+import io.swarm4j.node.internal.NodeLifecycle.Operation;
+import io.swarm4j.node.internal.NodeLifecycle.State;
+import io.swarm4j.node.internal.NodeLifecycle.Status;
 import io.swarm4j.node.internal.Recovery;
 import io.swarm4j.node.internal.config.AddressSelection;
 import io.swarm4j.node.internal.config.HostPort;
@@ -33,10 +37,8 @@ import io.swarm4j.node.internal.membership.ManagerGroup;
 import io.swarm4j.node.internal.membership.ManagerLoss;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.OwnCredentials;
-import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeIdentity;
-import io.swarm4j.store.seal.LockedException;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
@@ -91,19 +93,35 @@ public final class SwarmNode implements AutoCloseable {
   private final NodeSettings configuredSettings;
   private final NodeDirectory directory;
   private final List<String> seeds;
+  private final NodeLifecycle<MemberNode> lifecycle;
   private final CompletableFuture<@Nullable Void> membership = new CompletableFuture<>();
+
+  /** Forms the cluster if the node has a list of members. It is set once, while the node starts. */
   private volatile @Nullable ClusterMember clusterMember;
-  private volatile NodeSettings settings;
-  private volatile @Nullable MemberNode member;
-  private volatile @Nullable LeaderCalls pendingCalls;
-  private volatile boolean closing;
-  private boolean closed;
 
   SwarmNode(NodeSettings settings, NodeDirectory directory, List<String> seeds) {
     this.seeds = seeds;
     this.configuredSettings = settings;
-    this.settings = settings;
     this.directory = directory;
+    this.lifecycle =
+        new NodeLifecycle<>(
+            settings.time().newLoop("swarm-" + settings.hostname() + "-lifecycle"),
+            member -> restingState(directory, member));
+  }
+
+  private static State restingState(NodeDirectory directory, @Nullable MemberNode member) {
+    if (member != null) {
+      return member.manager() == null ? State.WORKER : State.MANAGER;
+    }
+    try {
+      if (directory.isLocked()) {
+        return State.LOCKED;
+      }
+      return directory.savedMembership() == null ? State.NO_SWARM : State.SUSPENDED;
+    } catch (RuntimeException unreadable) {
+      // The operation that reads the directory next reports the damage.
+      return State.SUSPENDED;
+    }
   }
 
   /**
@@ -134,15 +152,19 @@ public final class SwarmNode implements AutoCloseable {
    * nothing if no swarm is recorded there, or if this node is a manager that still needs its unlock
    * key.
    */
-  synchronized void resume() {
-    if (closed || directory.savedMembership() == null) {
+  void resume() {
+    if (directory.savedMembership() == null) {
       return;
     }
     if (isLocked()) {
       LOG.warn("this manager is locked: unlock it with the swarm's unlock key");
       return;
     }
-    settings =
+    announce(lifecycle.call(Operation.RESUME, this::resume));
+  }
+
+  private MemberNode resume(NodeLifecycle<MemberNode>.Transition transition) {
+    NodeSettings settings =
         configuredSettings.with(
             Relocation.atStart(directory, configuredSettings.addresses(), seeds),
             configuredSettings.cluster());
@@ -150,8 +172,9 @@ public final class SwarmNode implements AutoCloseable {
     DataPlanes.requireNoOther(settings, memory.address());
     OwnCredentials own = new OwnCredentials(directory, directory.credentials());
     TlsWarmUp.end();
-    MemberNode resumed = new MemberNode(settings, directory, own, memory);
+    MemberNode resumed = new MemberNode(settings, directory, own, memory, lifecycle);
     begin(
+        transition,
         resumed,
         () -> {
           ManagerGroup group =
@@ -169,9 +192,11 @@ public final class SwarmNode implements AutoCloseable {
         });
     NodeIdentity identity = resumed.identity();
     LOG.info("this node resumes as node {} of swarm {}", identity.node(), identity.cluster());
+    return resumed;
   }
 
-  private void begin(MemberNode fresh, Runnable work) {
+  private void begin(
+      NodeLifecycle<MemberNode>.Transition transition, MemberNode fresh, Runnable work) {
     ClusterMember cluster = clusterMember;
     try {
       fresh.alsoTry(seeds);
@@ -180,16 +205,25 @@ public final class SwarmNode implements AutoCloseable {
       }
       work.run();
       fresh.start();
-      member = fresh;
+      transition.attach(fresh);
     } catch (RuntimeException failed) {
       Closeables.quietly(fresh);
       throw failed;
     }
+  }
+
+  /**
+   * Notifies cluster formation, or else the application, that the node has started in a swarm. This
+   * method is called after the transition has ended, so that the node is a member by then.
+   */
+  private NodeIdentity announce(MemberNode started) {
+    ClusterMember cluster = clusterMember;
     if (cluster != null) {
-      cluster.running(fresh);
+      cluster.running(started);
     } else {
       becameMember();
     }
+    return started.identity();
   }
 
   void becameMember() {
@@ -202,20 +236,27 @@ public final class SwarmNode implements AutoCloseable {
    * their swarm.
    */
   @Nullable MemberNode member() {
-    return member;
+    return lifecycle.status().member();
+  }
+
+  State state() {
+    return lifecycle.status().state();
   }
 
   /**
    * Makes this node leave its swarm without notifying a manager, and clears the node's data
    * directory.
    */
-  synchronized void discard() {
-    if (!closed) {
-      Closeables.quietly(member);
-      member = null;
-      directory.clear();
-      settings = configuredSettings;
-    }
+  void discard() {
+    lifecycle.run(Operation.DISCARD, this::forgetMembership);
+  }
+
+  /** Stops the node's components, if it has any, and deletes its membership from the disk. */
+  private void forgetMembership(NodeLifecycle<MemberNode>.Transition transition) {
+    MemberNode leaving = transition.member();
+    Joining.await(transition.detach());
+    Closeables.quietly(leaving);
+    directory.clear();
   }
 
   /**
@@ -226,7 +267,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public boolean isMember() {
     ClusterMember cluster = clusterMember;
-    return member != null && (cluster == null || cluster.isFormed());
+    return member() != null && (cluster == null || cluster.isFormed());
   }
 
   /**
@@ -258,7 +299,7 @@ public final class SwarmNode implements AutoCloseable {
 
   /** {@return the node id, role and cluster id of this node, or empty if it is not in a swarm} */
   public Optional<NodeIdentity> identity() {
-    MemberNode present = member;
+    MemberNode present = member();
     return present == null ? Optional.empty() : Optional.of(present.identity());
   }
 
@@ -301,9 +342,17 @@ public final class SwarmNode implements AutoCloseable {
         .with(options.listen(), options.advertise(), options.dataAddress());
   }
 
-  synchronized NodeIdentity found(
-      AddressSelection named, ClusterSpec cluster, Availability availability) {
-    requireNoMember();
+  NodeIdentity found(AddressSelection named, ClusterSpec cluster, Availability availability) {
+    return announce(
+        lifecycle.call(
+            Operation.CREATE, transition -> found(transition, named, cluster, availability)));
+  }
+
+  private MemberNode found(
+      NodeLifecycle<MemberNode>.Transition transition,
+      AddressSelection named,
+      ClusterSpec cluster,
+      Availability availability) {
     AddressSelection places = named.settle(List.of());
     NodeSettings chosen = configuredSettings.with(places.inUse(), cluster);
     DataPlanes.requireAddress(chosen);
@@ -312,10 +361,10 @@ public final class SwarmNode implements AutoCloseable {
     OwnCredentials own = new OwnCredentials(directory, bootstrap.credentials());
     Memory nobody = new Memory(chosen.hostname(), "", List.of());
     return enter(
-        chosen,
+        transition,
         places,
         own,
-        () -> new MemberNode(chosen, directory, own, nobody),
+        () -> new MemberNode(chosen, directory, own, nobody, lifecycle),
         fresh -> {
           ManagerPart part = fresh.manage(ManagerGroup.found(chosen, own, directory));
           directory.save(bootstrap.writeFirstState(part, fresh.host(), availability));
@@ -327,21 +376,19 @@ public final class SwarmNode implements AutoCloseable {
    * its components. If a step fails, the data directory is cleared, so that the node is not left as
    * a partial member.
    */
-  private NodeIdentity enter(
-      NodeSettings chosen,
+  private MemberNode enter(
+      NodeLifecycle<MemberNode>.Transition transition,
       AddressSelection places,
       OwnCredentials own,
       Supplier<MemberNode> parts,
       Consumer<MemberNode> work) {
     try {
-      settings = chosen;
       directory.save(places);
       directory.save(own.credentials());
       MemberNode fresh = parts.get();
-      begin(fresh, () -> work.accept(fresh));
-      return fresh.identity();
+      begin(transition, fresh, () -> work.accept(fresh));
+      return fresh;
     } catch (RuntimeException failed) {
-      settings = configuredSettings;
       try {
         directory.clear();
       } catch (RuntimeException kept) {
@@ -407,62 +454,74 @@ public final class SwarmNode implements AutoCloseable {
    * @param options the addresses of this node, and whether it accepts tasks
    * @return the identity of this node in the swarm
    */
-  public synchronized NodeIdentity join(
+  public NodeIdentity join(
       String token, List<String> managers, @Nullable NodeRole role, EntryOptions options) {
     requireUnconfigured();
-    requireNoMember();
+    return announce(
+        lifecycle.call(
+            Operation.JOIN, transition -> join(transition, token, managers, role, options)));
+  }
+
+  private MemberNode join(
+      NodeLifecycle<MemberNode>.Transition transition,
+      String token,
+      List<String> managers,
+      @Nullable NodeRole role,
+      EntryOptions options) {
     JoinToken parsed = JoinToken.parse(token);
     List<HostPort> addresses = managers.stream().map(HostPort::parse).toList();
     AddressSelection places = addresses(options).settle(managers);
     NodeSettings chosen = configuredSettings.with(places.inUse(), configuredSettings.cluster());
     DataPlanes.requireAddress(chosen);
     TlsWarmUp.end();
-    try {
-      return settle(
-          chosen,
-          places,
-          Joining.join(
-              chosen, parsed, addresses, role, options.availability(), this::registerPendingCalls));
-    } finally {
-      pendingCalls = null;
-    }
+    return settle(
+        transition,
+        chosen,
+        places,
+        Joining.join(
+            chosen, parsed, addresses, role, options.availability(), transition::cancelOnClose));
   }
 
   /**
    * Starts this node as a member of the swarm. This variant is for a node that was built with a
    * list of members, and is called after the leader has admitted the node.
    */
-  synchronized void settle(AddressSelection named, Joining.Result admitted) {
-    requireNoMember();
-    try {
-      AddressSelection places = named.settle(admitted.managers());
-      settle(
-          configuredSettings.with(places.inUse(), configuredSettings.cluster()), places, admitted);
-    } finally {
-      pendingCalls = null;
-    }
+  void settle(AddressSelection named, Joining.Result admitted) {
+    announce(
+        lifecycle.call(
+            Operation.JOIN,
+            transition -> {
+              AddressSelection places = named.settle(admitted.managers());
+              NodeSettings chosen =
+                  configuredSettings.with(places.inUse(), configuredSettings.cluster());
+              return settle(transition, chosen, places, admitted);
+            }));
   }
 
   /**
    * Starts this node's components after the managers have accepted its join request. If the start
    * fails, asks the managers to undo the join.
    */
-  private NodeIdentity settle(NodeSettings chosen, AddressSelection places, Joining.Result joined) {
+  private MemberNode settle(
+      NodeLifecycle<MemberNode>.Transition transition,
+      NodeSettings chosen,
+      AddressSelection places,
+      Joining.Result joined) {
     Memory memory = new Memory(chosen.hostname(), joined.address(), joined.managers());
     OwnCredentials own = new OwnCredentials(directory, joined.credentials());
     try {
       return enter(
-          chosen,
+          transition,
           places,
           own,
           () -> {
             DataPlanes.requireSame(chosen, joined.address());
             directory.save(memory);
-            return new MemberNode(chosen, directory, own, memory);
+            return new MemberNode(chosen, directory, own, memory, lifecycle);
           },
           fresh -> {
             if (joined.group() != null) {
-              registerPendingCalls(fresh.calls());
+              transition.cancelOnClose(fresh.calls());
               fresh.awaitGroupMembership(
                   fresh.manage(ManagerGroup.enter(chosen, own, directory, joined.group())));
             }
@@ -470,33 +529,6 @@ public final class SwarmNode implements AutoCloseable {
     } catch (RuntimeException failed) {
       Joining.withdraw(chosen, joined);
       throw failed;
-    }
-  }
-
-  /**
-   * Registers remote calls so that {@link #close()} can cancel them. Call this method before
-   * waiting for the calls while holding this node's lock.
-   */
-  private void registerPendingCalls(LeaderCalls calls) {
-    pendingCalls = calls;
-    if (closing) {
-      calls.close();
-    }
-  }
-
-  private void requireNoMember() {
-    if (closed) {
-      throw new UnavailableException("this node is closed");
-    }
-    if (member != null || isLocked()) {
-      throw new ConflictException(
-          "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and"
-              + " join another one.");
-    }
-    if (directory.savedMembership() != null) {
-      throw new ConflictException(
-          "This node is part of a swarm, but could not continue as its member. Restart it, or use"
-              + " \"docker swarm leave --force\" to end its membership.");
     }
   }
 
@@ -510,15 +542,23 @@ public final class SwarmNode implements AutoCloseable {
    *     force} is false
    * @throws ConflictException if this node has a configured list of members
    */
-  public synchronized void leave(boolean force) {
+  public void leave(boolean force) {
     requireUnconfigured();
-    if (force && member == null && (isLocked() || directory.savedMembership() != null)) {
-      // Deletes the membership data on disk without notifying a manager. The node cannot notify
-      // one, because it is locked or could not rejoin its swarm.
-      directory.clear();
-      return;
-    }
-    MemberNode leaving = requireMember();
+    lifecycle.run(
+        force ? Operation.FORCE_LEAVE : Operation.LEAVE,
+        transition -> {
+          // A node that is locked or could not resume has no components, so it cannot notify a
+          // manager.
+          MemberNode leaving = transition.member();
+          if (leaving != null) {
+            signOff(leaving, force);
+          }
+          forgetMembership(transition);
+        });
+  }
+
+  /** Stops the tasks of a node that leaves its swarm, and notifies the managers. */
+  private static void signOff(MemberNode leaving, boolean force) {
     ManagerPart part = leaving.manager();
     if (part != null && !force && !leaving.isRemoved()) {
       throw new UnavailableException(
@@ -537,10 +577,6 @@ public final class SwarmNode implements AutoCloseable {
             Waiting.cause(unheard).getMessage());
       }
     }
-    member = null;
-    leaving.close();
-    directory.clear();
-    settings = configuredSettings;
   }
 
   private static boolean isLastManager(MemberNode leaving) {
@@ -549,18 +585,16 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   private MemberNode requireMember() {
-    MemberNode present = member;
-    if (present == null && isLocked()) {
-      throw LockedException.keyNeeded();
-    }
+    Status<MemberNode> status = lifecycle.status();
+    MemberNode present = status.member();
     ClusterMember cluster = clusterMember;
-    if (cluster != null && (present == null || !cluster.isFormed())) {
+    if (cluster != null
+        && status.state() != State.LOCKED
+        && (present == null || !cluster.isFormed())) {
       throw cluster.notReadyError();
     }
     if (present == null) {
-      throw new UnavailableException(
-          "This node is not part of a swarm. Call init or join first, or use \"docker swarm init\""
-              + " or \"docker swarm join\".");
+      throw status.state().noMemberError();
     }
     return present;
   }
@@ -570,7 +604,8 @@ public final class SwarmNode implements AutoCloseable {
    * the only manager.
    */
   void takeOver() {
-    Recovery.takeOver(Objects.requireNonNull(requireMember().manager()), host(), settings);
+    Recovery.takeOver(
+        Objects.requireNonNull(requireMember().manager()), host(), configuredSettings);
   }
 
   private Host host() {
@@ -630,7 +665,7 @@ public final class SwarmNode implements AutoCloseable {
    * @throws UnavailableException if this node is not a manager of a swarm
    */
   public void rotateRoot() {
-    security().rotateRoot(CertificateAuthority.create(settings.time()));
+    security().rotateRoot(CertificateAuthority.create(time()));
   }
 
   /**
@@ -644,7 +679,7 @@ public final class SwarmNode implements AutoCloseable {
    * @throws UnavailableException if this node is not a manager of a swarm
    */
   public void rotateRoot(String root, String key) {
-    security().rotateRoot(CertificateAuthority.of(root, key, settings.time()));
+    security().rotateRoot(CertificateAuthority.of(root, key, time()));
   }
 
   /**
@@ -725,17 +760,19 @@ public final class SwarmNode implements AutoCloseable {
    * @throws io.swarm4j.store.seal.LockedException if the key is not the swarm's unlock key
    * @throws io.swarm4j.model.InvalidSpecException if the key is malformed
    */
-  public synchronized void unlock(String key) {
-    if (!isLocked()) {
-      throw new ConflictException("swarm is not locked");
-    }
-    directory.unlock(UnlockKey.parse(key));
-    try {
-      resume();
-    } catch (RuntimeException failed) {
-      directory.relock();
-      throw failed;
-    }
+  public void unlock(String key) {
+    announce(
+        lifecycle.call(
+            Operation.UNLOCK,
+            transition -> {
+              directory.unlock(UnlockKey.parse(key));
+              try {
+                return resume(transition);
+              } catch (RuntimeException failed) {
+                directory.relock();
+                throw failed;
+              }
+            }));
   }
 
   /**
@@ -754,7 +791,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   private SwarmSecurity security() {
-    return new SwarmSecurity(host(), settings.time());
+    return new SwarmSecurity(host(), time());
   }
 
   /**
@@ -826,7 +863,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   @Deprecated(since = "0.4.0")
   public void detach(ServiceId guest) {
-    MemberNode present = member;
+    MemberNode present = member();
     if (present != null) {
       present.worker().detach(guest);
     }
@@ -839,7 +876,7 @@ public final class SwarmNode implements AutoCloseable {
    * @since 0.2.0
    */
   public List<String> managers() {
-    MemberNode present = member;
+    MemberNode present = member();
     return present == null ? List.of() : present.managers();
   }
 
@@ -851,9 +888,9 @@ public final class SwarmNode implements AutoCloseable {
    * @since 0.2.0
    */
   public List<String> troubles() {
-    MemberNode present = member;
+    MemberNode present = member();
     ClusterMember cluster = clusterMember;
-    if (present == null && (cluster == null || closing || isLocked())) {
+    if (present == null && (cluster == null || state().isClosingOrClosed() || isLocked())) {
       return List.of(isLocked() ? "this manager is locked" : "this node is in no swarm");
     }
     List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.troubles());
@@ -876,7 +913,7 @@ public final class SwarmNode implements AutoCloseable {
    * @since 0.2.0
    */
   public Optional<String> failure() {
-    MemberNode present = member;
+    MemberNode present = member();
     ManagerPart part = present == null ? null : present.manager();
     return part == null
         ? Optional.empty()
@@ -891,7 +928,7 @@ public final class SwarmNode implements AutoCloseable {
    * @since 0.2.0
    */
   public List<Network> networks() {
-    MemberNode present = member;
+    MemberNode present = member();
     return present == null ? List.of() : present.networks();
   }
 
@@ -911,12 +948,12 @@ public final class SwarmNode implements AutoCloseable {
 
   /** {@return the host name under which this node appears in the swarm} */
   public String hostname() {
-    return settings.hostname();
+    return configuredSettings.hostname();
   }
 
   /** {@return the node's source of time, threads and randomness} */
   public Time time() {
-    return settings.time();
+    return configuredSettings.time();
   }
 
   /**
@@ -974,35 +1011,20 @@ public final class SwarmNode implements AutoCloseable {
           if (cluster != null) {
             cluster.stop();
           }
-          cancelJoin();
-          try {
-            end(limit);
-          } finally {
-            Closeables.quietly(cluster);
-            membership.completeExceptionally(new UnavailableException("this node is closed"));
-          }
+          lifecycle.close(member -> release(member, limit));
         });
   }
 
-  private void cancelJoin() {
-    closing = true;
-    LeaderCalls calls = pendingCalls;
-    if (calls != null) {
-      calls.close();
+  private void release(@Nullable MemberNode member, Duration limit) {
+    ClusterMember cluster = clusterMember;
+    try {
+      if (member != null) {
+        member.close(limit, cluster == null ? null : cluster.host());
+      }
+      directory.close();
+    } finally {
+      Closeables.quietly(cluster);
+      membership.completeExceptionally(new UnavailableException("this node is closed"));
     }
-  }
-
-  private synchronized void end(Duration limit) {
-    if (closed) {
-      return;
-    }
-    closed = true;
-    MemberNode present = member;
-    member = null;
-    if (present != null) {
-      ClusterMember cluster = clusterMember;
-      present.close(limit, cluster == null ? null : cluster.host());
-    }
-    directory.close();
   }
 }

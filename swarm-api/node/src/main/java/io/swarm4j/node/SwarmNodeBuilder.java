@@ -610,13 +610,12 @@ public final class SwarmNodeBuilder {
             "the addresses of the members; they are required when clusterId is set")
         .orThrow();
     NodeSettings settings = settings();
-    NodeDirectory opened = NodeDirectory.open(directory);
     SwarmNode node =
-        new SwarmNode(settings, opened, members == null ? managers : members.entries());
+        new SwarmNode(
+            settings,
+            NodeDirectory.open(directory, unlockKey),
+            members == null ? managers : members.entries());
     try {
-      if (unlockKey != null && opened.isLocked()) {
-        opened.unlock(unlockKey);
-      }
       if (members != null) {
         node.form(members, secrets, clusterId, recovered);
         return node;

@@ -26,6 +26,8 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.UserSpacePlane;
 import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.node.internal.ManagerSupervisor.Loops;
+import io.swarm4j.node.internal.ManagerSupervisor.RunningManager;
 import io.swarm4j.node.internal.config.AddressSelection;
 import io.swarm4j.node.internal.config.AddressWatch;
 import io.swarm4j.node.internal.config.Advertised;
@@ -90,15 +92,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The running parts of a node process while the node is a member of a swarm. This class owns the
- * node's agent, runtime, data plane, certificate renewal and connections to the managers. It starts
- * and stops a {@link ManagerPart} as the node is promoted and demoted.
+ * node's agent, runtime, data plane, certificate renewal and connections to the managers. Its
+ * {@link ManagerSupervisor} starts and stops a {@link ManagerPart} as the node is promoted and
+ * demoted.
  *
  * <p>The agent has the same lifetime as this object, so tasks keep running during a role change. In
  * return, every part that uses the manager must expect it to appear or disappear at any time.
  *
  * <p>The work is divided among several loops. The {@code -role} loop performs role changes and
  * other work that may block. The {@code -agent} loop runs the agent, and the {@code -watch} loop
- * applies the network state. Methods that start or stop the manager synchronize on this object.
+ * applies the network state. The node is started and closed within a transition of its {@link
+ * NodeLifecycle}, so neither step overlaps with a role change.
  */
 public final class MemberNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberNode.class);
@@ -138,7 +142,7 @@ public final class MemberNode implements AutoCloseable {
   private final OwnTasks tasks;
   private volatile NodeSettings settings;
   private volatile AuditTrail audit;
-  private @Nullable MeetService members;
+  private volatile @Nullable MeetService members;
 
   /**
    * Completes when this node's agent may start. A node that forms a cluster from a configured list
@@ -147,19 +151,20 @@ public final class MemberNode implements AutoCloseable {
   private volatile CompletableFuture<@Nullable Void> agentMayStart =
       CompletableFuture.completedFuture(null);
 
-  private Consumer<@Nullable Host> hostListener = any -> {};
-  private @Nullable AutoCloseable following;
-  private volatile @Nullable ManagerPart manager;
-  private volatile @Nullable Host host;
   private volatile boolean closed;
 
   /**
    * Assembles the node, which does not start until {@link #start} is called.
    *
    * @param memory the node's saved membership data
+   * @param lifecycle the lifecycle through which the node changes its role
    */
   public MemberNode(
-      NodeSettings settings, NodeDirectory directory, OwnCredentials own, Memory memory) {
+      NodeSettings settings,
+      NodeDirectory directory,
+      OwnCredentials own,
+      Memory memory,
+      NodeLifecycle<?> lifecycle) {
     this.settings = settings;
     this.directory = directory;
     this.own = own;
@@ -181,7 +186,15 @@ public final class MemberNode implements AutoCloseable {
     incarnation = Long.toHexString(chance.nextLong());
     client = resources.own(new ManagerClient(NodeTls.client(own, time), connections, incarnation));
     calls = resources.own(new LeaderCalls(client, known, agentLoop, chance));
-    supervisor = new ManagerSupervisor(this, directory, calls, roles, agentLoop);
+    supervisor =
+        new ManagerSupervisor(
+            lifecycle,
+            directory,
+            own,
+            calls,
+            state,
+            new Loops(roles, agentLoop, watchLoop),
+            new Assembly());
     renewal =
         resources.own(new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
     RemoteManagers remote = new RemoteManagers(client, known, chance, this::handle);
@@ -248,7 +261,7 @@ public final class MemberNode implements AutoCloseable {
         address(settings.runtime().network(), Objects.requireNonNull(directory.savedMembership()));
     agentLoop.execute(() -> tasks.moveTo(address));
     agent.moveTo(address);
-    ManagerPart part = manager;
+    ManagerPart part = manager();
     if (part != null) {
       part.moveTo(Advertised.address(settings, 0).host());
       supervisor.announceUntilAccepted(part);
@@ -296,7 +309,7 @@ public final class MemberNode implements AutoCloseable {
     return (receiver, onClose) ->
         way.connect(
             message -> {
-              ManagerPart part = manager;
+              ManagerPart part = manager();
               if (part != null) {
                 part.assembly().syncClockFrom(message);
               }
@@ -311,7 +324,7 @@ public final class MemberNode implements AutoCloseable {
    */
   private Managers orLocalLeader(RemoteManagers remote) {
     return (receiver, onClose) -> {
-      ManagerPart part = manager;
+      ManagerPart part = manager();
       if (part == null || !part.manager().isLeading()) {
         return remote.connect(receiver, onClose);
       }
@@ -357,7 +370,7 @@ public final class MemberNode implements AutoCloseable {
   }
 
   private @Nullable ManagerNetwork managerNetwork() {
-    ManagerPart part = manager;
+    ManagerPart part = manager();
     return part == null ? null : part.network();
   }
 
@@ -381,7 +394,7 @@ public final class MemberNode implements AutoCloseable {
   private NameResolver names() {
     NameResolver lastKnown = new Discovery(state::view, AddressPlan::isLoopback);
     return (name, networks) -> {
-      ManagerPart part = manager;
+      ManagerPart part = manager();
       if (part == null && !agent.hasSession() && state.view().revision() != 0) {
         return lastKnown.resolve(name, networks);
       }
@@ -407,7 +420,7 @@ public final class MemberNode implements AutoCloseable {
    * @param ofFacade the audit trail of the already created {@code Swarm} object, in which this node
    *     records requests
    */
-  public synchronized void shareWith(MeetService others, AuditTrail ofFacade) {
+  public void shareWith(MeetService others, AuditTrail ofFacade) {
     members = others;
     audit = ofFacade;
     agentMayStart = new CompletableFuture<>();
@@ -421,9 +434,8 @@ public final class MemberNode implements AutoCloseable {
    * @param listener receives the {@link Host} that implements the {@code Swarm} API, or null while
    *     the node is a worker. It is called immediately and after each change of the node's role
    */
-  public synchronized void formed(Consumer<@Nullable Host> listener) {
-    hostListener = listener;
-    listener.accept(host);
+  public void formed(Consumer<@Nullable Host> listener) {
+    supervisor.onHostChange(listener);
     agentMayStart.complete(null);
   }
 
@@ -431,68 +443,19 @@ public final class MemberNode implements AutoCloseable {
    * Starts this node's manager with the given new or existing Raft membership. Blocks while the log
    * is read.
    */
-  public synchronized ManagerPart manage(ManagerGroup group) {
-    if (closed) {
-      throw new UnavailableException("this node is closed");
-    }
-    ManagerPart part =
-        new ManagerPart(settings, own, group, incarnation, audit, calls, dataPlane, this::handle);
-    group.askForKeysBy(calls);
-    Store store = part.manager().store();
-    store.onLeadership(new ElectionNotice(store, agent::leaderElected, agent::keepsUsage));
-    try {
-      part.listen(connections, client, known, members);
-      part.open();
-      directory.update(memory -> memory.withRaft(group.address().toString(), memory.peers()));
-    } catch (RuntimeException failed) {
-      Closeables.quietly(part);
-      throw failed;
-    }
-    manager = part;
-    ManagerBackend backend = part.backend(runtime, client, () -> agent.hasSession(), peerCheck());
-    host = new Host(engineOptions(), watchLoop, backend, backend, part.network());
-    hostListener.accept(host);
-    followOnceCaughtUp(part);
-    return part;
-  }
-
-  /**
-   * Starts configuring the node's data plane from the local manager's copy of the state, once that
-   * copy has caught up with the leader. Until then, the manager replays old states from its log.
-   * Applying those states would remove networks that running containers use.
-   */
-  private void followOnceCaughtUp(ManagerPart part) {
-    part.caughtUp()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                roles.execute(() -> follow(part));
-              } else if (manager == part) {
-                roles.schedule(ManagerSupervisor.ANNOUNCE_RETRY, () -> followOnceCaughtUp(part));
-              }
-            });
-  }
-
-  private synchronized void follow(ManagerPart part) {
-    if (manager == part) {
-      following = state.follow(part.manager().store(), watchLoop);
-    }
+  public ManagerPart manage(ManagerGroup group) {
+    return supervisor.start(group);
   }
 
   /**
    * Clears the network state of a node that was removed from the swarm, which closes the node's
    * published ports and overlay networks.
    */
-  private synchronized void forgetSwarm() {
+  private void forgetSwarm() {
     if (closed || !isRemoved()) {
       return;
     }
-    ManagerPart part = manager;
-    if (part != null && following != null) {
-      Closeables.quietly(following);
-      following = null;
-      followOnceCaughtUp(part);
-    }
+    supervisor.suspendFollowing();
     // Empties the node's copy of the state, because the node was removed from the swarm. The
     // revision must be at least 1, because revision 0 means that the state has not been received
     // yet.
@@ -553,7 +516,7 @@ public final class MemberNode implements AutoCloseable {
     if (dataPlane != null) {
       dataPlane.start();
     }
-    ManagerPart part = manager;
+    ManagerPart part = manager();
     if (part == null || !part.isOnlyManager() || part.manager().isLeading()) {
       connectToLeader(part);
       return;
@@ -565,7 +528,7 @@ public final class MemberNode implements AutoCloseable {
   }
 
   private boolean needsOthers() {
-    ManagerPart part = manager;
+    ManagerPart part = manager();
     return part == null || !part.isOnlyManager();
   }
 
@@ -611,7 +574,7 @@ public final class MemberNode implements AutoCloseable {
       return List.of(OwnTasks.REMOVED);
     }
     List<String> found = new ArrayList<>(addressTroubles());
-    ManagerPart part = manager;
+    ManagerPart part = manager();
     if (part != null) {
       part.logTrouble().ifPresent(found::add);
       if (part.leader() == null) {
@@ -631,7 +594,7 @@ public final class MemberNode implements AutoCloseable {
 
   /** Returns this node's manager, or null if the node is a worker. */
   public @Nullable ManagerPart manager() {
-    return manager;
+    return supervisor.manager();
   }
 
   /**
@@ -640,7 +603,7 @@ public final class MemberNode implements AutoCloseable {
    * @throws UnavailableException if the node is a worker
    */
   public Host host() {
-    Host present = host;
+    Host present = supervisor.host();
     if (present == null) {
       throw WorkerBackend.noManager();
     }
@@ -653,8 +616,8 @@ public final class MemberNode implements AutoCloseable {
    * backend sees only this node's own tasks.
    */
   public Host local() {
-    Host present = host;
-    ManagerPart part = manager;
+    Host present = supervisor.host();
+    ManagerPart part = manager();
     return present == null || part == null || part.isLeaderless() ? worker.host() : present;
   }
 
@@ -702,35 +665,10 @@ public final class MemberNode implements AutoCloseable {
   }
 
   private void renewed(NodeCredentials fresh, @Nullable Group group) {
-    roles.execute(
-        () -> {
-          if (group != null) {
-            supervisor.promote(group);
-          } else if (manager != null) {
-            supervisor.demote();
-          }
-        });
+    roles.execute(group == null ? supervisor::demote : () -> supervisor.promote(group));
     // Drops the connection, so that the agent reconnects with the new certificate and sends the
     // node's description again.
     agent.disconnect();
-  }
-
-  boolean isClosed() {
-    return closed;
-  }
-
-  /** Starts a manager that joins an existing Raft group. */
-  ManagerPart enter(Group group) {
-    return manage(ManagerGroup.enter(settings, own, directory, group));
-  }
-
-  /**
-   * Stops the manager, and switches the data plane to the network state that the leader sends to
-   * workers.
-   */
-  void becomeWorker() {
-    stopManaging();
-    watchLoop.execute(networkState::takeOver);
   }
 
   /**
@@ -747,18 +685,6 @@ public final class MemberNode implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     Closeables.quietly(agent);
-  }
-
-  synchronized void stopManaging() {
-    ManagerPart part = manager;
-    Host facade = host;
-    manager = null;
-    host = null;
-    hostListener.accept(null);
-    Closeables.quietly(following);
-    following = null;
-    Closeables.quietly(facade);
-    Closeables.quietly(part);
   }
 
   /**
@@ -836,12 +762,46 @@ public final class MemberNode implements AutoCloseable {
   public void close(Duration limit, @Nullable Host facade) {
     closed = true;
     endTasks(limit);
-    Stream.of(facade, host).filter(Objects::nonNull).forEach(Host::withdrawCalls);
-    ManagerPart part = manager;
+    Stream.of(facade, supervisor.host()).filter(Objects::nonNull).forEach(Host::withdrawCalls);
+    ManagerPart part = manager();
     if (part != null) {
       part.handOver();
     }
-    stopManaging();
+    supervisor.close();
     resources.close();
+  }
+
+  /** Builds a manager from this node's connections, runtime and data plane. */
+  private final class Assembly implements ManagerSupervisor.Assembly {
+    @Override
+    public ManagerGroup enter(Group invitation) {
+      return ManagerGroup.enter(settings, own, directory, invitation);
+    }
+
+    @Override
+    public RunningManager start(ManagerGroup group) {
+      ManagerPart part =
+          new ManagerPart(
+              settings, own, group, incarnation, audit, calls, dataPlane, MemberNode.this::handle);
+      group.askForKeysBy(calls);
+      Store store = part.manager().store();
+      store.onLeadership(new ElectionNotice(store, agent::leaderElected, agent::keepsUsage));
+      try {
+        part.listen(connections, client, known, members);
+        part.open();
+        directory.update(memory -> memory.withRaft(group.address().toString(), memory.peers()));
+        ManagerBackend backend = part.backend(runtime, client, agent::hasSession, peerCheck());
+        return new RunningManager(
+            part, new Host(engineOptions(), watchLoop, backend, backend, part.network()));
+      } catch (RuntimeException failed) {
+        Closeables.quietly(part);
+        throw failed;
+      }
+    }
+
+    @Override
+    public void followLeader() {
+      watchLoop.execute(networkState::takeOver);
+    }
   }
 }

@@ -47,10 +47,7 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
   }
 
   private <T> T open(Work<T> work) {
-    try (NodeDirectory directory = NodeDirectory.open(settings.directory())) {
-      if (unlockKey != null && directory.isLocked()) {
-        directory.unlock(unlockKey);
-      }
+    try (NodeDirectory directory = NodeDirectory.open(settings.directory(), unlockKey)) {
       return work.on(directory);
     }
   }

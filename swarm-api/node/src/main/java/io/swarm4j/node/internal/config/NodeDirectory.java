@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.config;
 
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.assembly.DataDirectories;
 import io.swarm4j.model.SwarmException;
@@ -138,6 +139,25 @@ public final class NodeDirectory implements AutoCloseable {
               + FileErrors.reason(unwritable, path)
               + "; choose another directory, or give the user who runs this process write access",
           unwritable);
+    }
+  }
+
+  /**
+   * Opens a data directory as {@link #open(Path)} does, and unlocks it if it is locked and a key is
+   * given.
+   *
+   * @throws io.swarm4j.store.seal.LockedException if the key is wrong
+   */
+  public static NodeDirectory open(Path path, @Nullable UnlockKey key) {
+    NodeDirectory opened = open(path);
+    try {
+      if (key != null && opened.isLocked()) {
+        opened.unlock(key);
+      }
+      return opened;
+    } catch (RuntimeException failed) {
+      Closeables.quietly(opened);
+      throw failed;
     }
   }
 
