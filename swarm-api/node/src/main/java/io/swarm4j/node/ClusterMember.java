@@ -391,7 +391,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
 
   private Reply claim(String leader, Claim claim) {
     try {
-      return Joining.await(meet(leader, claim));
+      return Joining.awaitForTask(meet(leader, claim));
     } catch (UnavailableException refused) {
       throw new UnavailableException(
           "waits to be admitted by the leader at " + leader + ": " + refused.getMessage(), refused);

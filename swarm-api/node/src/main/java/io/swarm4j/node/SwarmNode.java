@@ -94,6 +94,7 @@ public final class SwarmNode implements AutoCloseable {
   private final NodeDirectory directory;
   private final List<String> seeds;
   private final NodeLifecycle<MemberNode> lifecycle;
+  private final Closeables background = new Closeables();
   private final CompletableFuture<@Nullable Void> membership = new CompletableFuture<>();
 
   /** Forms the cluster if the node has a list of members. It is set once, while the node starts. */
@@ -143,7 +144,7 @@ public final class SwarmNode implements AutoCloseable {
       MemberList members, List<String> secrets, @Nullable ClusterId required, boolean recovered) {
     ClusterMember cluster =
         new ClusterMember(this, configuredSettings, directory, members, secrets, required);
-    clusterMember = cluster;
+    clusterMember = background.own(cluster);
     cluster.start(recovered);
   }
 
@@ -241,6 +242,11 @@ public final class SwarmNode implements AutoCloseable {
 
   State state() {
     return lifecycle.status().state();
+  }
+
+  /** Preloads the TLS classes in the background, while the node waits for init or join. */
+  void warmUp() {
+    background.own(TlsWarmUp.begin(configuredSettings));
   }
 
   /**
@@ -544,6 +550,9 @@ public final class SwarmNode implements AutoCloseable {
    */
   public void leave(boolean force) {
     requireUnconfigured();
+    if (force && state() == State.CLOSED && deleteMembershipOfClosedNode()) {
+      return;
+    }
     lifecycle.run(
         force ? Operation.FORCE_LEAVE : Operation.LEAVE,
         transition -> {
@@ -555,6 +564,20 @@ public final class SwarmNode implements AutoCloseable {
           }
           forgetMembership(transition);
         });
+  }
+
+  /**
+   * Deletes the membership from the data directory, and returns whether there was one. The
+   * directory is locked again for this purpose, because another node may be using it by now.
+   */
+  private boolean deleteMembershipOfClosedNode() {
+    try (NodeDirectory reopened = NodeDirectory.open(configuredSettings.directory())) {
+      boolean found = restingState(reopened, null) != State.NO_SWARM;
+      if (found) {
+        reopened.clear();
+      }
+      return found;
+    }
   }
 
   /** Stops the tasks of a node that leaves its swarm, and notifies the managers. */
@@ -590,6 +613,7 @@ public final class SwarmNode implements AutoCloseable {
     ClusterMember cluster = clusterMember;
     if (cluster != null
         && status.state() != State.LOCKED
+        && !status.state().isClosingOrClosed()
         && (present == null || !cluster.isFormed())) {
       throw cluster.notReadyError();
     }
@@ -888,10 +912,13 @@ public final class SwarmNode implements AutoCloseable {
    * @since 0.2.0
    */
   public List<String> troubles() {
-    MemberNode present = member();
+    Status<MemberNode> status = lifecycle.status();
+    State state = status.state();
+    MemberNode present = status.member();
     ClusterMember cluster = clusterMember;
-    if (present == null && (cluster == null || state().isClosingOrClosed() || isLocked())) {
-      return List.of(isLocked() ? "this manager is locked" : "this node is in no swarm");
+    if (present == null
+        && (cluster == null || state.isClosingOrClosed() || state == State.LOCKED)) {
+      return List.of(state.description());
     }
     List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.troubles());
     if (present != null && isMember()) {
@@ -996,7 +1023,9 @@ public final class SwarmNode implements AutoCloseable {
    *
    * <p>If a {@linkplain SwarmNodeBuilder#failover failover time} is set, the node first hands over
    * its tasks, and then its leadership, to other nodes. A {@link #join} that is in progress fails.
-   * This method can be called more than once, and it takes a bounded time.
+   * This method can be called more than once and from several threads, and it takes a bounded time.
+   * Afterwards, methods that need a swarm throw an {@link UnavailableException} that says that the
+   * node is closed.
    *
    * @param limit the longest grace period for any task, even if its service specifies a longer one
    * @see io.swarm4j.Swarm#close(Duration)
@@ -1021,9 +1050,10 @@ public final class SwarmNode implements AutoCloseable {
       if (member != null) {
         member.close(limit, cluster == null ? null : cluster.host());
       }
-      directory.close();
     } finally {
-      Closeables.quietly(cluster);
+      // The directory is released last, because a step of cluster formation may still write to it.
+      background.close();
+      Closeables.quietly(directory);
       membership.completeExceptionally(new UnavailableException("this node is closed"));
     }
   }

@@ -159,7 +159,14 @@ public final class SwarmNodeBuilder {
    * @since 0.3.0
    */
   public SwarmNodeBuilder secret(String secret, String... alsoAccepted) {
-    Check.of("SwarmNode").present(secret, "secret").orThrow();
+    Check.of("SwarmNode")
+        .that(
+            secret != null,
+            Code.MISSING,
+            "secret",
+            "",
+            "a random text that all members share, but null was passed; if you read the secret from an environment variable, set that variable")
+        .orThrow();
     secrets =
         ClusterSecret.check(Stream.concat(Stream.of(secret), Stream.of(alsoAccepted)).toList());
     return this;
@@ -595,7 +602,7 @@ public final class SwarmNodeBuilder {
             Code.MISSING,
             "secret",
             "",
-            "a secret that all members share; it is required when members is set")
+            "a secret that all members share; call secret(...) on the builder with the same random text on every member, such as the output of `openssl rand -hex 32`")
         .that(
             members != null || secrets.isEmpty(),
             Code.MISSING,
@@ -623,7 +630,7 @@ public final class SwarmNodeBuilder {
       new FormationFile(directory).delete();
       node.resume();
       if (!node.isMember()) {
-        TlsWarmUp.begin(settings);
+        node.warmUp();
       }
       return node;
     } catch (RuntimeException failed) {

@@ -3,7 +3,6 @@ package io.swarm4j.node;
 import io.swarm4j.node.internal.Bootstrap;
 import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.pki.NodeTls;
-import io.swarm4j.time.Time;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,17 +27,26 @@ final class TlsWarmUp {
    */
   private static final long PAUSE_MILLIS = 200;
 
+  private static final long CLOSE_MILLIS = 10_000;
+
   private TlsWarmUp() {}
 
   /**
    * Starts preloading the certificate and TLS classes on a background thread, at most once per JVM.
    * The certificates and TLS contexts that are created for this purpose are discarded.
+   *
+   * @return a handle that cancels the preloading, or waits for it if it has already started
    */
-  static void begin(NodeSettings settings) {
-    if (!BEGUN.getAndSet(true)) {
-      Time time = settings.time();
-      time.newThreads("swarm-rehearsal").newThread(() -> run(settings)).start();
+  static AutoCloseable begin(NodeSettings settings) {
+    if (BEGUN.getAndSet(true)) {
+      return () -> {};
     }
+    Thread thread = settings.time().newThreads("swarm-rehearsal").newThread(() -> run(settings));
+    thread.start();
+    return () -> {
+      end();
+      thread.join(CLOSE_MILLIS);
+    };
   }
 
   /**

@@ -38,7 +38,9 @@ public final class ReadBarrier implements AutoCloseable {
   private @Nullable CompletableFuture<Void> current;
   private boolean asking;
   private @Nullable Runnable scheduledRetry; // Confined to the manager's loop.
-  private boolean closed;
+
+  /** The message with which reads fail, or null while this barrier is open. */
+  private @Nullable String closedBecause;
 
   /**
    * Creates a read barrier for the replica of {@code manager}.
@@ -58,8 +60,8 @@ public final class ReadBarrier implements AutoCloseable {
   public CompletionStage<Void> caughtUp() {
     CompletableFuture<Void> mine;
     synchronized (this) {
-      if (closed) {
-        return CompletableFuture.failedFuture(gone());
+      if (closedBecause != null) {
+        return CompletableFuture.failedFuture(new UnavailableException(closedBecause));
       }
       if (next == null) {
         next = new CompletableFuture<>();
@@ -137,29 +139,35 @@ public final class ReadBarrier implements AutoCloseable {
     }
   }
 
-  private static UnavailableException gone() {
-    return new UnavailableException(
-        "this node is no longer a manager; send the request to a manager");
-  }
-
   /**
    * Fails all waiting readers. They would never complete otherwise, because the manager's loop is
    * shutting down.
    */
   @Override
   public void close() {
+    close("this node is no longer a manager; send the request to a manager");
+  }
+
+  /**
+   * Fails all waiting and later readers with the given message. Does nothing if this barrier is
+   * already closed.
+   */
+  public void close(String reason) {
     CompletableFuture<Void> waiting;
     CompletableFuture<Void> asked;
     synchronized (this) {
-      closed = true;
+      if (closedBecause != null) {
+        return;
+      }
+      closedBecause = reason;
       waiting = next;
       asked = current;
     }
     if (waiting != null) {
-      waiting.completeExceptionally(gone());
+      waiting.completeExceptionally(new UnavailableException(reason));
     }
     if (asked != null) {
-      asked.completeExceptionally(gone());
+      asked.completeExceptionally(new UnavailableException(reason));
     }
   }
 }

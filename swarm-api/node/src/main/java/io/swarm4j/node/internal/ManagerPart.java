@@ -620,6 +620,11 @@ public final class ManagerPart implements AutoCloseable {
     return one != null && roots(one).equals(roots(other));
   }
 
+  /** Fails all waiting and later reads with the given message, before this manager is closed. */
+  void rejectReads(String reason) {
+    reads.close(reason);
+  }
+
   @Override
   public void close() {
     autolock.finish();

@@ -6,6 +6,7 @@ import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.NodeLifecycle.Operation;
+import io.swarm4j.node.internal.NodeLifecycle.State;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.membership.ManagerGroup;
@@ -315,7 +316,11 @@ final class ManagerSupervisor {
    * tasks, this method also deletes the log, which the demotion could not do any more.
    */
   void close() {
-    boolean demoted = running != null && certifiedRole() == NodeRole.WORKER;
+    ManagerPart part = manager();
+    boolean demoted = part != null && certifiedRole() == NodeRole.WORKER;
+    if (part != null && lifecycle.status().state().isClosingOrClosed()) {
+      part.rejectReads(State.CLOSED.description());
+    }
     stop();
     if (demoted) {
       Closeables.quietly(this::deleteLog);

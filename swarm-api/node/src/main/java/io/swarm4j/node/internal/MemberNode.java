@@ -140,6 +140,7 @@ public final class MemberNode implements AutoCloseable {
   private final NetworkStateReceiver networkState = new NetworkStateReceiver(state);
   private final AddressWatch addresses;
   private final OwnTasks tasks;
+  private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
   private volatile NodeSettings settings;
   private volatile AuditTrail audit;
   private volatile @Nullable MeetService members;
@@ -703,7 +704,9 @@ public final class MemberNode implements AutoCloseable {
       directory.saveDrained(false);
     }
     if (drained.drained()) {
-      agent.idle(limit, Set.copyOf(drained.staying())).toCompletableFuture().join();
+      // A closed agent never answers, so the wait also ends when the node has stopped.
+      CompletionStage<Void> idle = agent.idle(limit, Set.copyOf(drained.staying()));
+      CompletableFuture.anyOf(idle.toCompletableFuture(), stopped).join();
     }
   }
 
@@ -769,6 +772,7 @@ public final class MemberNode implements AutoCloseable {
     }
     supervisor.close();
     resources.close();
+    stopped.complete(null);
   }
 
   /** Builds a manager from this node's connections, runtime and data plane. */

@@ -34,35 +34,52 @@ import org.jspecify.annotations.Nullable;
  * @param <M> the running components of a node that is a member of a swarm
  */
 public final class NodeLifecycle<M> {
+  private static final String ALREADY_MEMBER =
+      "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and"
+          + " join another one.";
+  private static final String NOT_RESUMED =
+      "This node is part of a swarm, but could not continue as its member. Restart it, or use"
+          + " \"docker swarm leave --force\" to end its membership.";
 
   /** The states of a node. */
   public enum State {
     /** The node belongs to no swarm. */
-    NO_SWARM,
+    NO_SWARM("this node is in no swarm"),
     /** The node is a manager that needs the swarm's unlock key before it can resume. */
-    LOCKED,
+    LOCKED("this manager is locked"),
     /** The data directory holds a membership that the node has not resumed, or failed to resume. */
-    SUSPENDED,
+    SUSPENDED("this node has not resumed its membership in its swarm"),
     /** The node is creating a new swarm. */
-    CREATING,
+    CREATING("this node is creating a swarm"),
     /** The node is joining a swarm. */
-    JOINING,
+    JOINING("this node is joining a swarm"),
     /** The node is starting again from the membership in its data directory. */
-    RESUMING,
+    RESUMING("this node is resuming its membership in its swarm"),
     /** The node is a member that runs no manager. */
-    WORKER,
+    WORKER("this node is a worker"),
     /** The node is a member that is starting its manager. */
-    PROMOTING,
+    PROMOTING("this node is becoming a manager"),
     /** The node is a member that runs a manager. */
-    MANAGER,
+    MANAGER("this node is a manager"),
     /** The node is a member that is stopping its manager. */
-    DEMOTING,
+    DEMOTING("this node is becoming a worker"),
     /** The node is ending its membership. */
-    LEAVING,
+    LEAVING("this node is leaving its swarm"),
     /** The node is stopping its tasks and releasing its resources. */
-    CLOSING,
+    CLOSING("this node is closing"),
     /** The node has released its resources. This state is final. */
-    CLOSED;
+    CLOSED("this node is closed");
+
+    private final String description;
+
+    State(String description) {
+      this.description = description;
+    }
+
+    /** Returns a sentence that names this state, for error messages and health checks. */
+    public String description() {
+      return description;
+    }
 
     /** Returns whether the node has been asked to close. */
     public boolean isClosingOrClosed() {
@@ -71,11 +88,17 @@ public final class NodeLifecycle<M> {
 
     /** Returns the error for a call that needs a running member, which this state lacks. */
     public SwarmException noMemberError() {
-      return this == LOCKED
-          ? LockedException.keyNeeded()
-          : new UnavailableException(
-              "This node is not part of a swarm. Call init or join first, or use \"docker swarm"
-                  + " init\" or \"docker swarm join\".");
+      return switch (this) {
+        case LOCKED -> LockedException.keyNeeded();
+        case NO_SWARM ->
+            new UnavailableException(
+                "This node is not part of a swarm. Call init or join first, or use \"docker swarm"
+                    + " init\" or \"docker swarm join\".");
+        case SUSPENDED -> new UnavailableException(NOT_RESUMED);
+        case CLOSING, CLOSED ->
+            new UnavailableException(description + "; start a new node on its data directory");
+        default -> new UnavailableException(description + "; try again when that has finished");
+      };
     }
   }
 
@@ -116,24 +139,18 @@ public final class NodeLifecycle<M> {
 
     /** Returns the error for a state in which this operation cannot begin. */
     private SwarmException errorIn(State state) {
-      if (this == UNLOCK) {
-        return new ConflictException("swarm is not locked");
-      }
-      if (this == LEAVE || this == FORCE_LEAVE) {
+      if (state.isClosingOrClosed()) {
         return state.noMemberError();
       }
-      if (state.isClosingOrClosed()) {
-        return new UnavailableException("this node is closed");
-      }
-      if (this != CREATE && this != JOIN) {
-        return new ConflictException(this + " is not possible in the state " + state);
-      }
-      return new ConflictException(
-          state == State.SUSPENDED
-              ? "This node is part of a swarm, but could not continue as its member. Restart it, or"
-                  + " use \"docker swarm leave --force\" to end its membership."
-              : "This node is already part of a swarm. Use \"docker swarm leave\" to leave this"
-                  + " swarm and join another one.");
+      return switch (this) {
+        case LEAVE, FORCE_LEAVE -> state.noMemberError();
+        case UNLOCK -> new ConflictException("swarm is not locked");
+        case CREATE, JOIN ->
+            new ConflictException(state == State.SUSPENDED ? NOT_RESUMED : ALREADY_MEMBER);
+        case RESUME, PROMOTE, DEMOTE, DISCARD ->
+            new ConflictException(
+                "the operation " + this + " is not possible, because " + state.description);
+      };
     }
   }
 
@@ -379,6 +396,10 @@ public final class NodeLifecycle<M> {
      * resource, which must end the wait and must not block.
      */
     public void cancelOnClose(AutoCloseable resource) {
+      if (status.state().isClosingOrClosed()) {
+        Closeables.quietly(resource);
+        return;
+      }
       loop.execute(
           () -> {
             cancellation = resource;

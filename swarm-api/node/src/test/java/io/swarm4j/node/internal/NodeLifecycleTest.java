@@ -200,7 +200,7 @@ class NodeLifecycleTest {
 
     assertThat(lifecycle.status()).isEqualTo(new Status<>(State.CLOSING, null));
     assertThat(cancellations).hasValue(1);
-    assertThatThrownBy(waiting::join).hasCauseInstanceOf(UnavailableException.class);
+    assertThatThrownBy(waiting::join).cause().hasMessageStartingWith("this node is closing");
     assertThat(closing).isNotDone();
 
     running.attach("started too late");
@@ -265,7 +265,24 @@ class NodeLifecycleTest {
     lifecycle.close(components -> {});
 
     assertThatThrownBy(() -> lifecycle.run(operation, transition -> {}))
-        .isInstanceOf(SwarmException.class);
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageStartingWith("this node is closed");
     assertThat(lifecycle.tryRun(operation, () -> {})).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "NO_SWARM, not part of a swarm",
+    "LOCKED, unlock",
+    "SUSPENDED, could not continue as its member",
+    "CREATING, is creating a swarm",
+    "JOINING, is joining a swarm",
+    "RESUMING, is resuming",
+    "LEAVING, is leaving",
+    "CLOSING, is closing",
+    "CLOSED, is closed"
+  })
+  void theErrorOfACallThatNeedsAMemberNamesTheState(State state, String words) {
+    assertThat(state.noMemberError()).hasMessageContaining(words);
   }
 }

@@ -181,7 +181,7 @@ public final class Joining {
 
   /**
    * Waits for a stage like {@link #await}, but throws {@link UnavailableException} if the thread is
-   * interrupted. Threads of tasks use this method, so that they can be stopped.
+   * interrupted. Threads that are stopped by an interrupt, such as those of tasks, use this method.
    */
   public static <A> A awaitForTask(CompletionStage<A> stage) {
     CountDownLatch over = new CountDownLatch(1);
