@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import java.nio.channels.OverlappingFileLockException;
 import java.util.Locale;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
@@ -38,6 +39,13 @@ final class RaftFailures {
     if (known != null) {
       return known;
     }
+    // Ratis reports a lock of another process with this exception, too.
+    if (rootOf(failed) instanceof OverlappingFileLockException) {
+      return new UnavailableException(
+          options.directory()
+              + " is in use by another swarm; close that swarm, or use another directory",
+          failed);
+    }
     SwarmException damage = DamageErrors.in(options.directory(), failed);
     if (damage != null) {
       return damage;
@@ -48,7 +56,7 @@ final class RaftFailures {
             "manager %s could not start on %s: %s",
             options.id(),
             options.directory(),
-            rootOf(failed).getMessage()),
+            explain(rootOf(failed))),
         failed);
   }
 
