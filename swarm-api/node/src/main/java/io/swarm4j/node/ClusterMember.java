@@ -509,7 +509,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     if (formationServer == null && !closing) {
       formationServer =
           NodeServer.start(
-              listen.resolve(), NodeTls.server(() -> temporaryCredentials), connections, service);
+              listen.resolve(),
+              NodeTls.server(NodeTls.Source.of(temporaryCredentials)),
+              connections,
+              service);
     }
   }
 

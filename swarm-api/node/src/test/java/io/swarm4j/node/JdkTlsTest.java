@@ -20,7 +20,7 @@ class JdkTlsTest {
 
   @Test
   void membersFormTheirClusterWhereBoringSslDoesNotLoad(@TempDir Path root) throws Exception {
-    String without = "-Dorg.apache.ratis.thirdparty.io.netty.handler.ssl.noOpenSsl=true";
+    String without = OwnJvm.JDK_TLS + true;
 
     assertThat(OwnJvm.run(Members.class, root, without)).contains("3 nodes with JDK");
   }

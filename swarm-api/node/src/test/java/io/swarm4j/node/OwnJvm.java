@@ -7,12 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Runs test code in a separate JVM, for settings that a JVM reads only once. */
-final class OwnJvm {
+public final class OwnJvm {
+
+  /** The prefix of an option that makes nodes use the JDK's TLS if {@code true} is appended. */
+  public static final String JDK_TLS =
+      "-Dorg.apache.ratis.thirdparty.io.netty.handler.ssl.noOpenSsl=";
 
   private OwnJvm() {}
 
   /** Runs a main class with the directory as its argument, and returns its output. */
-  static String run(Class<?> main, Path directory, String... options)
+  public static String run(Class<?> main, Path directory, String... options)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -114,6 +114,7 @@ public final class ManagerPart implements AutoCloseable {
   private final ReadBarrier reads;
   private final LeaderCalls calls;
   private final EarlyCalls early;
+  private final AutoCloseable peerAuthorization;
   private final JoinService joins;
   private final SessionCalls sessions;
   private final NetworkStatePublisher networkState;
@@ -178,7 +179,7 @@ public final class ManagerPart implements AutoCloseable {
     manager = assembly.manager();
     reads = new ReadBarrier(manager, this::barrier);
     early = new EarlyCalls(manager, () -> self.equals(group.leader()));
-    group.authorizePeersWith(manager);
+    peerAuthorization = group.authorizePeersWith(manager);
 
     manager.store().onLeadership(new LeadershipChanges());
 
@@ -629,6 +630,7 @@ public final class ManagerPart implements AutoCloseable {
   public void close() {
     autolock.finish();
     resources.close();
+    Closeables.quietly(peerAuthorization);
   }
 
   private final class LeadershipChanges implements Store.Leadership {

@@ -265,9 +265,13 @@ public final class ManagerGroup {
   /**
    * Restricts Raft connections to nodes that are managers according to the state of {@code
    * manager}.
+   *
+   * @return a handle that must be closed after the manager, so that the manager can be
+   *     garbage-collected
    */
-  public void authorizePeersWith(Manager manager) {
+  public AutoCloseable authorizePeersWith(Manager manager) {
     authorizer.authorizeWith(manager);
+    return authorizer;
   }
 
   /**

@@ -55,9 +55,19 @@ public final class NodeTls {
 
   private NodeTls() {}
 
-  /** Supplies a node's current TLS credentials. */
+  /**
+   * Supplies a node's current TLS credentials.
+   *
+   * <p>A source must not refer to a server or client that uses its context. A native context holds
+   * its source through a JNI reference, so the garbage collector could never free that cycle.
+   */
   public interface Source {
     NodeCredentials credentials();
+
+    /** Returns a source that refers to nothing but the given credentials. */
+    static Source of(NodeCredentials fixed) {
+      return () -> fixed;
+    }
   }
 
   /**
@@ -170,7 +180,8 @@ public final class NodeTls {
       NodeCredentials present = own.credentials();
       SslContext known = context;
       if (known == null || present != used) {
-        known = client(new OwnKey(() -> present), new ManagersOfMySwarm(() -> present, time));
+        known =
+            client(new OwnKey(Source.of(present)), new ManagersOfMySwarm(Source.of(present), time));
         context = known;
         used = present;
       }

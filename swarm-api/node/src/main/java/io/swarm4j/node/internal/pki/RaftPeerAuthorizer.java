@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
  * accepts a certificate that was issued after the latest node change in its state. The leader needs
  * no such exception, because its state is authoritative.
  */
-public final class RaftPeerAuthorizer implements Function<X509Certificate, BooleanSupplier> {
+public final class RaftPeerAuthorizer
+    implements Function<X509Certificate, BooleanSupplier>, AutoCloseable {
   /** The tolerated clock skew between managers. */
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(5);
 
   private volatile @Nullable Manager manager;
+  private volatile boolean closed;
 
   /**
    * Authorizes peers against the state of {@code known} from now on. Until this method is called,
@@ -47,12 +49,23 @@ public final class RaftPeerAuthorizer implements Function<X509Certificate, Boole
   private boolean isManager(NodeId guest, Instant issued) {
     Manager present = manager;
     if (present == null) {
-      return true;
+      return !closed;
     }
     View view = present.store().view();
     Node node = view.node(guest);
     return (node != null && node.role() == NodeRole.MANAGER)
         || (!present.isLeading() && issued.plus(CLOCK_SKEW).isAfter(newest(view)));
+  }
+
+  /**
+   * Rejects every peer from now on, and drops the reference to the manager. A native TLS context
+   * holds this object through a JNI reference until the context is garbage-collected. The manager
+   * in turn refers to that context, so neither could ever be collected otherwise.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    manager = null;
   }
 
   private static Instant newest(View view) {
