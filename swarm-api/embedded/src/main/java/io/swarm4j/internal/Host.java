@@ -350,12 +350,21 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     return stackWarnings;
   }
 
-  /** Returns the published ports of a service that the data plane could not open. */
+  /** Returns the published ports that a service needs, and that the data plane could not open. */
   public List<PortProblem> portProblems(Service service) {
     return network.portProblems().stream()
         .filter(problem -> problem.service().equals(service.name()))
         .filter(problem -> problem.scope().equals(service.scope()))
+        .filter(problem -> !whole.network.isOptional(problem) || namesItsAddress(service, problem))
         .toList();
+  }
+
+  private static boolean namesItsAddress(Service service, PortProblem problem) {
+    return service.spec().endpoint().ports().stream()
+        .anyMatch(
+            port ->
+                !port.bind().isEmpty()
+                    && (port.published() == 0 || port.published() == problem.address().getPort()));
   }
 
   /**

@@ -78,6 +78,14 @@ public interface NetworkAccess extends EndpointGate {
     return List.of();
   }
 
+  /**
+   * Returns whether a service can converge without the port that could not be opened, because the
+   * data plane opens that address only where it happens to be free.
+   */
+  default boolean isOptional(PortProblem closed) {
+    return false;
+  }
+
   /** Returns the address of the DNS server of each network. */
   default Map<NetworkId, InetSocketAddress> nameServers() {
     return Map.of();

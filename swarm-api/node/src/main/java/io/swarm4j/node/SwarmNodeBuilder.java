@@ -500,8 +500,14 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * Sets whether ports that are published in ingress mode are also opened on 127.0.0.1 while this
-   * node is the leader. The default is false.
+   * Sets whether ports that are published in ingress mode are also opened on 127.0.0.1. The default
+   * is false. Published ports are open on the node's {@linkplain #advertise advertised address}
+   * regardless of this setting, unless that address is a loopback address.
+   *
+   * <p>With {@code true}, the node claims each published port for its whole machine, so a service
+   * does not converge while another program has the port on either address. With {@code false}, the
+   * node can share its machine with other swarms. A port that is taken on the advertised address is
+   * then listed in {@link io.swarm4j.Swarm#portProblems()}, but the service still converges.
    *
    * @param publish whether to open the ports on 127.0.0.1
    * @return this builder

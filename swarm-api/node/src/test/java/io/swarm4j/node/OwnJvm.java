@@ -18,7 +18,13 @@ public final class OwnJvm {
   /** Runs a main class with the directory as its argument, and returns its output. */
   public static String run(Class<?> main, Path directory, String... options)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
+    return runUnder(List.of(), main, directory, options);
+  }
+
+  /** Runs a main class as {@link #run} does, with a wrapper command in front of {@code java}. */
+  static String runUnder(List<String> wrapper, Class<?> main, Path directory, String... options)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(wrapper);
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
         List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));

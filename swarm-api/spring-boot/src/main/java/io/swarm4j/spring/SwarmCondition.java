@@ -6,6 +6,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.SwarmException;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ record SwarmCondition(boolean up, Map<String, Object> details) {
       return new SwarmCondition(false, Map.of("cluster", troubles));
     }
     Map<String, Object> details = new LinkedHashMap<>();
+    Map<String, ServiceHealth> healths = new HashMap<>();
     boolean up = true;
     try {
       // The services of tenants do not affect the health of this application.
@@ -41,6 +43,7 @@ record SwarmCondition(boolean up, Map<String, Object> details) {
         }
         ServiceHealth health = healthOf(swarm, service);
         if (health != null) {
+          healths.put(service.name(), health);
           details.put(service.name(), health.ready() + " of " + health.wanted() + " tasks ready");
           up &= health.ready() > 0 || health.wanted() == 0;
         }
@@ -50,7 +53,13 @@ record SwarmCondition(boolean up, Map<String, Object> details) {
       if (!ports.isEmpty()) {
         details.put("ports", ports.stream().map(PortProblem::toString).toList());
       }
-      return new SwarmCondition(up && ports.isEmpty(), details);
+      // A closed port does not count if the health of its service shows that the service can do
+      // without it.
+      boolean portsAreOpen =
+          ports.stream()
+              .map(port -> healths.get(port.service()))
+              .allMatch(health -> health != null && health.ports().isEmpty());
+      return new SwarmCondition(up && portsAreOpen, details);
     } catch (SwarmException unavailable) {
       return new SwarmCondition(false, Map.of("error", unavailable.toString()));
     }

@@ -48,6 +48,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
 
   private final Time time;
   private final MachinePlane plane;
+  private final boolean localhost;
   private final Neighbours neighbours;
   private final Supplier<@Nullable UserSpacePlane> earlier;
   private final boolean possible = LoopbackLease.isSupported();
@@ -77,6 +78,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
       Neighbours neighbours,
       Supplier<@Nullable UserSpacePlane> earlier) {
     super(name);
+    this.localhost = localhost;
     this.neighbours = neighbours;
     this.earlier = earlier;
     this.time = time;
@@ -105,6 +107,18 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   @Override
   public AllocatorOptions allocation() {
     return AllocatorOptions.DEFAULT.withAddressForEveryTask(true);
+  }
+
+  /**
+   * Returns whether the port is on the machine's external address although the swarm has not
+   * claimed the machine's ports by publishing on 127.0.0.1. Several such swarms can run on one
+   * machine and publish the same port, and only one of them can get it on that address.
+   */
+  @Override
+  public boolean isOptional(PortProblem problem) {
+    return !localhost
+        && neighbours.outside().stream()
+            .anyMatch(ip -> ip.toInetAddress().equals(problem.address().getAddress()));
   }
 
   @Override

@@ -352,6 +352,11 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   }
 
   @Override
+  public boolean isOptional(PortProblem closed) {
+    return network().isOptional(closed);
+  }
+
+  @Override
   public Map<NetworkId, InetSocketAddress> nameServers() {
     return network().nameServers();
   }

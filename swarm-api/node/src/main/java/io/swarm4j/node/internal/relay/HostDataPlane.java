@@ -104,7 +104,7 @@ public final class HostDataPlane implements AutoCloseable {
     Time time = settings.time();
     this.state = state;
     this.managers = managers;
-    this.outside = localhost ? outside(settings) : List.of();
+    this.outside = outside(settings);
     this.planes = () -> new MachinePlane(name + "-machine", time, localhost, neighbours());
     this.plane = planes.get();
     this.connections = new GrpcEventLoops("swarm-" + name + "-relay", time);
