@@ -14,6 +14,7 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Callbacks;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -21,6 +22,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -62,11 +65,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Workers implements RuntimeFactory {
   private final List<ServiceSpec> specs;
-  private final JvmImages images;
 
-  private Workers(List<ServiceSpec> specs, JvmImages images) {
+  /** The code of each worker, by the name of its image. */
+  private final Map<String, JvmImage> code;
+
+  private Workers(List<ServiceSpec> specs, Map<String, JvmImage> code) {
     this.specs = specs;
-    this.images = images;
+    this.code = Map.copyOf(code);
   }
 
   /** {@return a new builder in which no singleton, shard or job has been declared yet} */
@@ -82,11 +87,47 @@ public final class Workers implements RuntimeFactory {
     return specs;
   }
 
+  /**
+   * Returns a copy in which the code of singletons, shards and scheduled jobs does not start before
+   * the application is ready. Use this method if the application needs its swarm before everything
+   * that the workers use has been initialized.
+   *
+   * <pre>{@code
+   * Workers workers = Workers.builder().singleton("billing", lease -> lease.awaitEnd()).build();
+   * CompletableFuture<Void> ready = new CompletableFuture<>();
+   * try (Swarm swarm = Swarm.builder().declare(workers.startingAfter(ready)).start()) {
+   *   System.out.println("migrating the database");
+   *   ready.complete(null);
+   * }
+   * }</pre>
+   *
+   * <p>The tasks are still assigned to this node, and hold their leases while they wait. Jobs that
+   * run on request do not wait, so the application can call them while it starts.
+   *
+   * @param ready completes when the workers may start; if it fails, they never start
+   * @return the delayed workers, which have the same {@link #specs}
+   * @since 0.5.0
+   */
+  public Workers startingAfter(CompletionStage<?> ready) {
+    CountDownLatch gate = new CountDownLatch(1);
+    Callbacks.thenRun(ready, gate::countDown);
+    Map<String, JvmImage> delayed = new TreeMap<>(code);
+    for (ServiceSpec spec : specs) {
+      if (WorkerSpecs.startsByItself(spec)) {
+        delayed.computeIfPresent(
+            spec.task().container().image(), (name, image) -> WorkerImages.after(gate, image));
+      }
+    }
+    return new Workers(specs, delayed);
+  }
+
   @Override
   public Runtime create(NodeOptions node, Time time, Loop loop) {
+    JvmImages.Builder images = JvmImages.builder();
+    code.forEach(images::image);
     List<Payload> declared = specs.stream().map(Declaration::encode).toList();
     return JvmRuntime.builder(time)
-        .images(images)
+        .images(images.build())
         .description(HostFacts.describe("swarm4j-jvm").withDeclared(declared))
         .hostname(node.name())
         .threadPrefix("swarm-" + node.name() + "-declared")
@@ -139,7 +180,7 @@ public final class Workers implements RuntimeFactory {
    */
   public static final class Builder {
     private final Map<String, ServiceSpec> specs = new TreeMap<>();
-    private final JvmImages.Builder images = JvmImages.builder();
+    private final Map<String, JvmImage> images = new TreeMap<>();
     private @Nullable String version;
 
     private Builder() {}
@@ -283,7 +324,7 @@ public final class Workers implements RuntimeFactory {
               spec.name(),
               "a name that no other worker has")
           .orThrow();
-      images.image(spec.task().container().image(), code);
+      images.put(spec.task().container().image(), code);
       specs.put(key(spec.name()), spec);
       return this;
     }
@@ -298,7 +339,7 @@ public final class Workers implements RuntimeFactory {
     public Workers build() {
       return new Workers(
           specs.values().stream().map(spec -> WorkerSpecs.versioned(spec, version)).toList(),
-          images.build());
+          images);
     }
   }
 }

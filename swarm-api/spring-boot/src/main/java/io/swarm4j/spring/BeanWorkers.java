@@ -3,6 +3,8 @@ package io.swarm4j.spring;
 import io.swarm4j.Swarm;
 import io.swarm4j.Workers;
 import io.swarm4j.internal.workers.Declaration;
+import io.swarm4j.internal.workers.WorkerSpecs;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -33,7 +36,7 @@ import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
  * Registers the Spring bean methods that are annotated as singletons, shards or jobs with the
- * swarm, and lets them run only while the beans are ready.
+ * swarm, and lets them run only while the beans are ready. It also keeps the JVM running for them.
  *
  * <p>The methods are found from the types of the beans, before any bean is created. A bean with
  * such methods can therefore inject the swarm, and a cluster member never joins before its methods
@@ -42,7 +45,10 @@ import org.springframework.util.ReflectionUtils.MethodFilter;
 @Configuration(proxyBeanMethods = false)
 @Lazy(false)
 final class BeanWorkers
-    implements SmartInitializingSingleton, SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+    implements SmartInitializingSingleton,
+        SmartLifecycle,
+        ApplicationListener<ContextClosedEvent>,
+        DisposableBean {
 
   /**
    * The Spring lifecycle phase of the application's singletons, shards and jobs. They start after
@@ -50,17 +56,28 @@ final class BeanWorkers
    */
   private static final int PHASE = DEFAULT_PHASE - 4096;
 
+  /** Spring Boot's property, which an application sets to false in order to end by itself. */
+  private static final String KEEP_ALIVE = "spring.main.keep-alive";
+
   private final ConfigurableApplicationContext context;
   private final ConfigurableListableBeanFactory beans;
+  private final WorkerGate gate;
+  private final KeepAlive keepAlive = new KeepAlive();
   private final CountDownLatch started = new CountDownLatch(1);
   private volatile @Nullable List<WorkerMethod> declared;
   private final AtomicBoolean ended = new AtomicBoolean();
   private volatile boolean running;
   private volatile boolean closing;
 
-  BeanWorkers(ConfigurableApplicationContext context) {
+  BeanWorkers(ConfigurableApplicationContext context, WorkerGate gate) {
+    this.gate = gate;
     this.context = context;
     this.beans = context.getBeanFactory();
+  }
+
+  @Bean
+  static WorkerGate swarmWorkerGate() {
+    return new WorkerGate();
   }
 
   @Bean
@@ -159,6 +176,26 @@ final class BeanWorkers
       singletons.registerDisposableBean(getClass().getName() + ".workers", this::endWorkers);
     }
     started.countDown();
+    gate.open();
+    if (mustKeepRunning()) {
+      keepAlive.start();
+    }
+  }
+
+  /**
+   * Returns whether work can arrive after the application's main method has returned. Outside a
+   * cluster, only the application itself can call a job, so jobs alone do not count.
+   */
+  private boolean mustKeepRunning() {
+    List<ServiceSpec> workers = gate.specs();
+    boolean calledByOthers = !workers.isEmpty() && hasMember(beans);
+    return (calledByOthers || workers.stream().anyMatch(WorkerSpecs::startsByItself))
+        && !"false".equalsIgnoreCase(context.getEnvironment().getProperty(KEEP_ALIVE));
+  }
+
+  @Override
+  public void destroy() {
+    keepAlive.close();
   }
 
   @Override

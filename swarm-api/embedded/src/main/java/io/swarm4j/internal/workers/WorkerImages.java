@@ -47,6 +47,36 @@ public final class WorkerImages {
     return new Image(CodeAdapter.originOf(code), task -> new TaskCall(task).answer(code));
   }
 
+  /**
+   * Returns an image that runs {@code image} once the gate is open, unless its task stops first.
+   */
+  public static JvmImage after(CountDownLatch gate, JvmImage image) {
+    return new Delayed(gate, image);
+  }
+
+  private record Delayed(CountDownLatch gate, JvmImage image) implements JvmImage, CodeAdapter {
+    @Override
+    public void run(JvmTask task) throws Exception {
+      if (gate.getCount() > 0) {
+        try {
+          gate.await();
+        } catch (InterruptedException stopped) {
+          // The runtime interrupts a task in order to stop it.
+          return;
+        }
+        if (task.stopping()) {
+          return;
+        }
+      }
+      image.run(task);
+    }
+
+    @Override
+    public Class<?> origin() {
+      return CodeAdapter.originOf(image);
+    }
+  }
+
   private record Image(Class<?> origin, JvmImage code) implements JvmImage, CodeAdapter {
 
     /**

@@ -113,6 +113,14 @@ public final class WorkerSpecs {
     return fenced(name, kind, ALWAYS).withReplicas(replicas).withUpdate(update);
   }
 
+  /**
+   * Returns whether the swarm runs a worker without a call, as it does a singleton or a schedule.
+   */
+  public static boolean startsByItself(ServiceSpec worker) {
+    JobPolicy policy = worker.job();
+    return policy == null || !policy.onRequest() || policy.schedule() != null;
+  }
+
   private static ServiceSpec job(String name, String kind, JobPolicy policy) {
     return fenced(name, kind, NEVER).withMode(new ServiceMode.ReplicatedJob(1, 1)).withJob(policy);
   }
