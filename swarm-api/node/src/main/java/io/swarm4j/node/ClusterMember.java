@@ -47,6 +47,7 @@ import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Failures;
 import java.security.KeyPair;
 import java.util.List;
 import java.util.Objects;
@@ -338,7 +339,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private void warnOnSecretMismatch(String address, @Nullable Throwable failure) {
     if (failure == null) {
       addressesWithOtherSecret.remove(address);
-    } else if (Waiting.cause(failure) instanceof PermissionDeniedException
+    } else if (Failures.cause(failure) instanceof PermissionDeniedException
         && addressesWithOtherSecret.add(address)) {
       warn(
           address

@@ -6,7 +6,6 @@ import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Uninterruptibly;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ClusterSpec;
@@ -41,6 +40,7 @@ import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Failures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -597,7 +597,7 @@ public final class SwarmNode implements AutoCloseable {
         LOG.warn(
             "no manager could be notified that this node leaves the swarm; remove the node on a"
                 + " manager: {}",
-            Waiting.cause(unheard).getMessage());
+            Failures.cause(unheard).getMessage());
       }
     }
   }

@@ -5,7 +5,6 @@ import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.internal.Guests;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.NetworkId;
@@ -46,6 +45,7 @@ import io.swarm4j.node.internal.rpc.NodeServer;
 import io.swarm4j.node.internal.rpc.StreamCalls;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.time.internal.Failures;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -206,7 +206,7 @@ public record ManagerRpcService(
    * demoted or removed from the swarm in the meantime.
    */
   private void removeIfDemoted(NodeId caller, @Nullable Throwable failure) {
-    if (failure != null && Waiting.cause(failure) instanceof PermissionDeniedException) {
+    if (failure != null && Failures.cause(failure) instanceof PermissionDeniedException) {
       group.remove(caller);
     }
   }

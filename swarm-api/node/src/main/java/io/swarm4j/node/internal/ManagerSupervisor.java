@@ -2,7 +2,6 @@ package io.swarm4j.node.internal;
 
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.NodeLifecycle.Operation;
@@ -18,6 +17,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
 import io.swarm4j.store.FollowedState;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -241,7 +241,7 @@ final class ManagerSupervisor {
               if (failure == null || manager() != part) {
                 return;
               }
-              if (Waiting.cause(failure) instanceof DuplicateNodeException duplicate) {
+              if (Failures.cause(failure) instanceof DuplicateNodeException duplicate) {
                 LOG.error("this node stops acting as a manager: {}", duplicate.getMessage());
                 loops
                     .roles()
@@ -250,7 +250,7 @@ final class ManagerSupervisor {
               } else {
                 LOG.warn(
                     "this manager has not joined the group of managers yet, and will retry: {}",
-                    Waiting.cause(failure).getMessage());
+                    Failures.cause(failure).getMessage());
                 loops.agent().schedule(ANNOUNCE_RETRY, () -> announceUntilAccepted(part));
               }
             });

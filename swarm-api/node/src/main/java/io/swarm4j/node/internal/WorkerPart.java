@@ -3,7 +3,6 @@ package io.swarm4j.node.internal;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.membership.Joining;
@@ -12,6 +11,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.DetachRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -91,7 +91,7 @@ public final class WorkerPart implements AutoCloseable {
         .whenComplete(
             (done, failure) -> {
               if (failure != null
-                  && Waiting.cause(failure) instanceof UnavailableException
+                  && Failures.cause(failure) instanceof UnavailableException
                   && !calls.isClosed()) {
                 loop.schedule(RETRY, () -> callUntilDelivered(method, request));
               }

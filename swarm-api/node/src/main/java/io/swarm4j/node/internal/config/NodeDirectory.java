@@ -1,7 +1,6 @@
 package io.swarm4j.node.internal.config;
 
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.assembly.DataDirectories;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.security.Certificates;
@@ -10,6 +9,7 @@ import io.swarm4j.security.Trust;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.file.DirectoryLock;
 import io.swarm4j.store.file.StorageException;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.internal.TextChecksum;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.KeyRing;
@@ -484,7 +484,7 @@ public final class NodeDirectory implements AutoCloseable {
         save(credentials(), List.of());
         unlockKeys = List.of();
       }
-      Folders.delete(log());
+      LocalFiles.deleteTree(log());
     } catch (IOException failed) {
       throw new StorageException(
           "cannot delete the log in " + path + ": " + FileErrors.reason(failed, path), failed);
@@ -501,7 +501,7 @@ public final class NodeDirectory implements AutoCloseable {
       Files.deleteIfExists(path.resolve(CERTIFICATE));
       Files.deleteIfExists(path.resolve(ROOTS));
       Files.deleteIfExists(path.resolve(DRAINED));
-      Folders.delete(log());
+      LocalFiles.deleteTree(log());
     } catch (IOException failed) {
       throw new StorageException(
           "cannot empty the data directory " + path + ": " + FileErrors.reason(failed, path),

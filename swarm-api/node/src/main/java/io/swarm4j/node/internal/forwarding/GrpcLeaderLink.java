@@ -1,11 +1,11 @@
 package io.swarm4j.node.internal.forwarding;
 
 import io.swarm4j.assembly.internal.LeaderLink;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
 import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +34,7 @@ public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
           if (failure == null) {
             answer.complete(new LeaderLink.Outcome(outcome.committed(), outcome.newest()));
           } else {
-            answer.completeExceptionally(Waiting.cause(failure));
+            answer.completeExceptionally(Failures.cause(failure));
           }
         });
     var unused =

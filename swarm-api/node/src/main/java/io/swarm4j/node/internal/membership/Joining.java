@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.membership;
 
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
@@ -26,6 +25,7 @@ import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.Trust;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Failures;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.List;
@@ -172,7 +172,7 @@ public final class Joining {
     try {
       return stage.toCompletableFuture().join();
     } catch (CompletionException failed) {
-      if (Waiting.cause(failed) instanceof RuntimeException reason) {
+      if (Failures.cause(failed) instanceof RuntimeException reason) {
         throw reason;
       }
       throw new UnavailableException("the swarm could not be joined", failed);

@@ -1,7 +1,6 @@
 package io.swarm4j.node.internal.membership;
 
 import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
@@ -31,6 +30,7 @@ import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Failures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -448,10 +448,10 @@ public final class ManagerGroup {
     log.remove(manager.toString())
         .whenComplete(
             (gone, failure) -> {
-              if (failure == null || Waiting.cause(failure) instanceof NotFoundException) {
+              if (failure == null || Failures.cause(failure) instanceof NotFoundException) {
                 done.complete(null);
               } else {
-                done.completeExceptionally(Waiting.cause(failure));
+                done.completeExceptionally(Failures.cause(failure));
               }
             });
     return done;

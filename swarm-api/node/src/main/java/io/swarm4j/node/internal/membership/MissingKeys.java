@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.membership;
 
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
@@ -10,6 +9,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
 import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
 import io.swarm4j.store.seal.KeyRing;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -50,7 +50,7 @@ public final class MissingKeys implements Supplier<KeyRing> {
     } catch (CompletionException failed) {
       throw new UnavailableException(
           "this manager could not fetch the log's current encryption keys from the leader: "
-              + Waiting.cause(failed).getMessage(),
+              + Failures.cause(failed).getMessage(),
           failed);
     }
   }

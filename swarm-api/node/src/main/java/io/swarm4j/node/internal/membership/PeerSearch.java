@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.membership;
 
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.KnownManagers;
@@ -9,6 +8,7 @@ import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -125,6 +125,6 @@ public final class PeerSearch {
             (answer, failure) ->
                 failure == null
                     ? now.equals(answer)
-                    : Waiting.cause(failure) instanceof Refusal refusal && refusal.isTransient());
+                    : Failures.cause(failure) instanceof Refusal refusal && refusal.isTransient());
   }
 }

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.membership;
 
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
@@ -14,6 +13,8 @@ import io.swarm4j.security.Trust;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Backoff;
+import io.swarm4j.time.internal.Failures;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +45,7 @@ public final class Renewal implements AutoCloseable {
   private final Chance chance;
   private final BiConsumer<NodeCredentials, @Nullable Group> renewed;
   private Timer next = Timer.NONE;
-  private Duration retry = FIRST_RETRY;
+  private final Backoff retries = Backoff.doubling(FIRST_RETRY, MAX_RETRY);
   private boolean underWay;
   private boolean closed;
 
@@ -123,7 +124,7 @@ public final class Renewal implements AutoCloseable {
                       if (failure == null) {
                         take(pair, certified);
                       } else {
-                        failed(Waiting.cause(failure));
+                        failed(Failures.cause(failure));
                       }
                     }));
   }
@@ -137,7 +138,7 @@ public final class Renewal implements AutoCloseable {
               new Trust(Certificates.parse(certified.roots())));
       own.replace(fresh);
       LOG.info("certificate renewed: {}", fresh);
-      retry = FIRST_RETRY;
+      retries.reset();
       plan();
       renewed.accept(fresh, certified.group());
     } catch (SwarmException unusable) {
@@ -146,14 +147,13 @@ public final class Renewal implements AutoCloseable {
   }
 
   private void failed(Throwable failure) {
+    Duration retry = retries.next();
     LOG.warn(
         "this node's certificate, which expires at {}, could not be renewed; retrying in {}: {}",
         own.credentials().expires(),
         retry,
         failure.getMessage());
     after(retry);
-    Duration longer = retry.multipliedBy(2);
-    retry = longer.compareTo(MAX_RETRY) > 0 ? MAX_RETRY : longer;
   }
 
   @Override

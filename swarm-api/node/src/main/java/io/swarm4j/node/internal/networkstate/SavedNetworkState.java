@@ -5,6 +5,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.relay.HostDataPlane;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
@@ -28,8 +29,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.time.Duration;
 import java.util.List;
@@ -225,12 +224,8 @@ public final class SavedNetworkState implements AutoCloseable {
   }
 
   private static Seal seal(PrivateKey key) {
-    try {
-      byte[] derived = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
-      return new Seal(KeyRing.of(UnlockKey.of(new Payload(derived))), Chance.secure());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    byte[] derived = Sha256.of(key.getEncoded());
+    return new Seal(KeyRing.of(UnlockKey.of(new Payload(derived))), Chance.secure());
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.swarm4j.node.internal.pki;
 
 import io.swarm4j.agent.BlockingWork;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
@@ -10,6 +9,7 @@ import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.security.Trust;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Failures;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,7 +89,7 @@ public final class SwarmAuthority implements CertificateIssuer {
           .toCompletableFuture()
           .get(ANSWER_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException failed) {
-      Throwable cause = Waiting.cause(Objects.requireNonNullElse(failed.getCause(), failed));
+      Throwable cause = Failures.cause(Objects.requireNonNullElse(failed.getCause(), failed));
       if (cause instanceof SwarmException refusal) {
         throw refusal;
       }

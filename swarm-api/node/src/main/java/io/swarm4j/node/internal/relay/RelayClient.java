@@ -10,6 +10,7 @@ import io.swarm4j.node.internal.rpc.RelayProtocol;
 import io.swarm4j.node.internal.rpc.Versions;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Backoff;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -204,8 +205,7 @@ final class RelayClient implements AutoCloseable {
 
     private void askLater() {
       loop.schedule(pause, this::ask);
-      Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
+      pause = Backoff.doubled(pause, 1, MAX_PAUSE);
     }
 
     private void bind() {

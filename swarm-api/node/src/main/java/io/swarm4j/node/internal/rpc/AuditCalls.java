@@ -3,12 +3,12 @@ package io.swarm4j.node.internal.rpc;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.event.AuditReport.Missing;
 import io.swarm4j.event.AuditReport.Part;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
 import io.swarm4j.node.internal.rpc.NodeProtocol.AuditRequest;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,7 +67,7 @@ public final class AuditCalls {
   }
 
   private static String why(Throwable failure) {
-    Throwable cause = Waiting.cause(failure);
+    Throwable cause = Failures.cause(failure);
     Throwable told = cause instanceof Refusal refusal ? refusal.toException() : cause;
     return String.valueOf(told.getMessage());
   }

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
@@ -8,6 +7,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.internal.Failures;
 import java.security.cert.CertificateException;
 import java.util.List;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -23,7 +23,7 @@ public final class GrpcErrors {
    * failure}.
    */
   static Status of(Throwable failure) {
-    Throwable cause = Waiting.cause(failure);
+    Throwable cause = Failures.cause(failure);
     return status(cause).withDescription(String.valueOf(cause.getMessage())).withCause(cause);
   }
 

@@ -1,12 +1,13 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Backoff;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -146,7 +147,7 @@ public final class LeaderCalls implements AutoCloseable {
     /** The calls to managers that have not been answered yet. Any thread may cancel them. */
     private final Set<CompletableFuture<A>> open = ConcurrentHashMap.newKeySet();
 
-    private Duration pause = FIRST_PAUSE;
+    private final Backoff pauses = Backoff.doubling(FIRST_PAUSE, MAX_PAUSE);
     private int rounds;
     private int tries;
     private @Nullable Refusal last;
@@ -230,7 +231,7 @@ public final class LeaderCalls implements AutoCloseable {
       if (value != null) {
         managers.leads(asked.toString());
         answer.complete(value);
-      } else if (Waiting.cause(java.util.Objects.requireNonNull(failure))
+      } else if (Failures.cause(java.util.Objects.requireNonNull(failure))
           instanceof Refusal refusal) {
         last = refusal;
         retryMayHelp |= !refusal.isRetryPointless();
@@ -249,6 +250,7 @@ public final class LeaderCalls implements AutoCloseable {
     }
 
     private void pauseOrGiveUp() {
+      Duration pause = pauses.next();
       boolean hopeless = last != null && !retryMayHelp;
       if (hopeless || !MonotonicTime.now(loop).plus(pause).isBefore(deadline)) {
         answer.completeExceptionally(
@@ -264,8 +266,6 @@ public final class LeaderCalls implements AutoCloseable {
               round();
             }
           });
-      Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
     }
   }
 }

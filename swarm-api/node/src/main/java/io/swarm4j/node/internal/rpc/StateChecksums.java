@@ -1,11 +1,10 @@
 package io.swarm4j.node.internal.rpc;
 
 import io.swarm4j.model.Id;
+import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.NetworkDelta;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -42,12 +41,8 @@ public final class StateChecksums {
    * object's bucket.
    */
   public static long hash(Id id, byte[] encoded) {
-    try {
-      long digest = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(encoded)).getLong();
-      return (digest & ~BUCKET_BITS) | bucket(id);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every Java has SHA-256", impossible);
-    }
+    long digest = ByteBuffer.wrap(Sha256.of(encoded)).getLong();
+    return (digest & ~BUCKET_BITS) | bucket(id);
   }
 
   /**
