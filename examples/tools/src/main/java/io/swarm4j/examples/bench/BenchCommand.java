@@ -31,9 +31,9 @@ public final class BenchCommand implements Callable<Integer> {
   @Parameters(
       description =
           "Benchmarks to run: start, create, scale, place, place-large, heap, logs, commit,"
-              + " snapshot, failover, handover, sessions, lb, health, dns, api, metrics, scopes,"
-              + " usage, kernel, update, move, loss, loss-drain, sim-case, sim-day, sim-large,"
-              + " node, footprint, docker.")
+              + " transact, snapshot, failover, handover, sessions, lb, health, dns, api, metrics,"
+              + " scopes, usage, kernel, update, move, loss, loss-drain, sim-case, sim-day,"
+              + " sim-large, node, footprint, docker.")
   private List<String> names = new ArrayList<>();
 
   @Option(

@@ -4,90 +4,141 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
- * Compares the commits of three managers in this JVM with the puts of three etcd processes. Both
- * use the same disk and are measured alternately, with 1, 64 and 1,024 concurrent writes of 256
- * bytes and 4 KiB. The benchmark then compares single-record transactions through the public API in
- * the same way, at 256 bytes.
+ * Compares the writes of three managers in this JVM with those of three etcd processes. Both use
+ * the same disk and are measured alternately, with 1, 64 and 1,024 concurrent writes.
  */
 final class CommitBench {
   private static final int[] WINDOWS = {1, 64, 1024};
-  private static final int[] SIZES = {256, 4096};
+  private static final int SMALL = 256;
+  private static final int LARGE = 4096;
   private static final double WARM_UP_SECONDS = 4;
+
+  /**
+   * The warm-up of transactions, in seconds. Transactions run much more code than plain writes, and
+   * the JIT compiler needs this long for it on a machine with two CPUs.
+   */
+  private static final double TRANSACTION_WARM_UP_SECONDS = 25;
+
   private static final double SECONDS = 2;
   private static final double MIN_SECONDS = 0.1;
 
-  private CommitBench() {}
+  private final Extent extent;
 
-  static List<Measurement> run(Extent extent) {
-    int samples = extent.samples();
-    double warmUp = extent.smallest() ? MIN_SECONDS : WARM_UP_SECONDS;
-    double seconds = extent.smallest() ? MIN_SECONDS : SECONDS;
+  private CommitBench(Extent extent) {
+    this.extent = extent;
+  }
+
+  /** Compares plain writes of 256 bytes and 4 KiB to the managers' stores with etcd's puts. */
+  static List<Measurement> writes(Extent extent) {
+    CommitBench bench = new CommitBench(extent);
     try (CommitTarget swarm = SwarmTarget.start();
-        CommitTarget etcd = EtcdTarget.start()) {
+        EtcdTarget etcd = EtcdTarget.start()) {
       for (CommitTarget target : List.of(swarm, etcd)) {
-        CommitLoad.run(target, 64, 256, warmUp);
-        CommitLoad.run(target, 1, 256, warmUp);
+        bench.load(target, 64, SMALL, WARM_UP_SECONDS);
+        bench.load(target, 1, SMALL, WARM_UP_SECONDS);
       }
       List<Measurement> all = new ArrayList<>();
       for (int window : WINDOWS) {
-        for (int size : SIZES) {
-          all.add(compare(swarm, etcd, window, size, samples, seconds));
-        }
-      }
-      try (CommitTarget transactions = new TransactionTarget()) {
-        CommitLoad.run(transactions, 64, 256, 2 * warmUp);
-        for (int window : WINDOWS) {
-          all.add(compare(transactions, etcd, window, 256, samples, seconds));
+        for (int size : new int[] {SMALL, LARGE}) {
+          List<List<CommitLoad>> loads = bench.alternate(List.of(swarm, etcd), window, size);
+          all.add(
+              new Cell("commit", window, size, 3, loads.get(0))
+                  .comparedWith("of etcd's", etcd.version(), loads.get(1)));
         }
       }
       return all;
     }
   }
 
-  private static Measurement compare(
-      CommitTarget swarm, CommitTarget etcd, int window, int size, int samples, double seconds) {
-    double[] ratios = new double[samples];
-    List<CommitLoad> all = new ArrayList<>();
-    List<CommitLoad> peers = new ArrayList<>();
-    for (int i = 0; i < samples; i++) {
-      CommitLoad ours = CommitLoad.run(swarm, window, size, seconds);
-      CommitLoad theirs = CommitLoad.run(etcd, window, size, seconds);
-      all.add(ours);
-      peers.add(theirs);
-      ratios[i] =
-          window == 1
-              ? ours.medianMicros() / theirs.medianMicros()
-              : ours.perSecond() / theirs.perSecond();
+  /**
+   * Compares single-record transactions through the public API with etcd's transactions that do the
+   * same work, and with etcd's plain puts.
+   */
+  static List<Measurement> transactions(Extent extent) {
+    CommitBench bench = new CommitBench(extent);
+    try (CommitTarget swarm = new TransactionTarget();
+        EtcdTarget etcd = EtcdTarget.start()) {
+      List<CommitTarget> targets = List.of(swarm, etcd.transactions(), etcd);
+      bench.load(swarm, 64, SMALL, TRANSACTION_WARM_UP_SECONDS);
+      targets.forEach(target -> bench.load(target, 64, SMALL, WARM_UP_SECONDS));
+      List<Measurement> all = new ArrayList<>();
+      for (int window : WINDOWS) {
+        List<List<CommitLoad>> loads = bench.alternate(targets, window, SMALL);
+        Cell cell = new Cell("transact", window, SMALL, 2.5, loads.get(0));
+        all.add(cell.comparedWith("of etcd's transactions", etcd.version(), loads.get(1)));
+        all.add(cell.comparedWith("of etcd's puts", etcd.version(), loads.get(2)));
+      }
+      return all;
     }
-    boolean latency = window == 1;
-    boolean transactions = swarm instanceof TransactionTarget;
-    return new Measurement(
-        String.format(
-            Locale.ROOT,
-            "%s: %s, window %d, %d B",
-            transactions ? "transact" : "commit",
-            latency ? "median latency" : "updates/s",
-            window,
-            size),
-        "of etcd's",
-        ratios,
-        !latency,
-        latency ? 1.5 : transactions ? 2 : 3,
-        "etcd " + text(median(peers), latency) + ", Swarm4J " + text(median(all), latency));
   }
 
-  private static CommitLoad median(List<CommitLoad> loads) {
-    return loads.stream()
-        .sorted(Comparator.comparingDouble(CommitLoad::perSecond))
-        .toList()
-        .get(loads.size() / 2);
+  private CommitLoad load(CommitTarget target, int window, int size, double seconds) {
+    return CommitLoad.run(target, window, size, extent.smallest() ? MIN_SECONDS : seconds);
   }
 
-  private static String text(CommitLoad load, boolean latency) {
-    return latency
-        ? Measurement.rounded(load.medianMicros() / 1000) + " ms"
-        : Measurement.rounded(load.perSecond()) + "/s";
+  /** Measures the targets in turn, and returns the samples of each target. */
+  private List<List<CommitLoad>> alternate(List<CommitTarget> targets, int window, int size) {
+    List<List<CommitLoad>> loads = new ArrayList<>();
+    targets.forEach(target -> loads.add(new ArrayList<>()));
+    for (int sample = 0; sample < extent.samples(); sample++) {
+      for (int i = 0; i < targets.size(); i++) {
+        loads.get(i).add(load(targets.get(i), window, size, SECONDS));
+      }
+    }
+    return loads;
+  }
+
+  /**
+   * Swarm4J's samples for one number of concurrent writes and one size. A single write at a time is
+   * judged by its latency, and concurrent writes are judged by their throughput.
+   *
+   * @param throughputTarget the multiple of etcd's throughput that Swarm4J should reach
+   */
+  private record Cell(
+      String benchmark, int window, int size, double throughputTarget, List<CommitLoad> ours) {
+    private static final double LATENCY_TARGET = 1.5;
+
+    Measurement comparedWith(String unit, String etcdVersion, List<CommitLoad> theirs) {
+      return new Measurement(
+          String.format(
+              Locale.ROOT,
+              "%s: %s, window %d, %d B",
+              benchmark,
+              isLatency() ? "median latency" : "updates/s",
+              window,
+              size),
+          unit,
+          IntStream.range(0, ours.size())
+              .mapToDouble(i -> figure(ours.get(i)) / figure(theirs.get(i)))
+              .toArray(),
+          !isLatency(),
+          isLatency() ? LATENCY_TARGET : throughputTarget,
+          "etcd " + etcdVersion + " " + median(theirs) + ", Swarm4J " + median(ours));
+    }
+
+    private boolean isLatency() {
+      return window == 1;
+    }
+
+    private double figure(CommitLoad load) {
+      return isLatency() ? load.medianMicros() / 1000 : load.perSecond();
+    }
+
+    private String median(List<CommitLoad> loads) {
+      CommitLoad load =
+          loads.stream()
+              .sorted(Comparator.comparingDouble(this::figure))
+              .toList()
+              .get(loads.size() / 2);
+      return String.format(
+          Locale.ROOT,
+          "%s%s (%s CPU us)",
+          Measurement.rounded(figure(load)),
+          isLatency() ? " ms" : "/s",
+          Measurement.rounded(load.cpuMicros()));
+    }
   }
 }

@@ -1,9 +1,11 @@
 package io.swarm4j.examples.bench;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * The result of writing to a {@link CommitTarget} with a fixed number of concurrent writes.
@@ -11,8 +13,9 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param perSecond the confirmed writes per second
  * @param medianMicros the median latency
  * @param p99Micros the 99th percentile of the latency
+ * @param cpuMicros the processor time per write, in this JVM and its child processes together
  */
-record CommitLoad(double perSecond, double medianMicros, double p99Micros) {
+record CommitLoad(double perSecond, double medianMicros, double p99Micros, double cpuMicros) {
   private static final int KEYS = 1_000;
   private static final int MAX_COUNT = 2_000_000;
 
@@ -26,6 +29,7 @@ record CommitLoad(double perSecond, double medianMicros, double p99Micros) {
     AtomicInteger done = new AtomicInteger();
     AtomicReference<Throwable> failure = new AtomicReference<>();
     Semaphore free = new Semaphore(window);
+    long cpuBefore = cpuNanos();
     long begin = System.nanoTime();
     long end = begin + (long) (seconds * 1e9);
     for (int i = 0; System.nanoTime() < end && i < MAX_COUNT && failure.get() == null; i++) {
@@ -45,6 +49,7 @@ record CommitLoad(double perSecond, double medianMicros, double p99Micros) {
     }
     free.acquireUninterruptibly(window);
     double took = (System.nanoTime() - begin) / 1e9;
+    long cpu = cpuNanos() - cpuBefore;
     if (failure.get() != null || done.get() == 0) {
       throw new IllegalStateException("a write failed", failure.get());
     }
@@ -53,6 +58,15 @@ record CommitLoad(double perSecond, double medianMicros, double p99Micros) {
     return new CommitLoad(
         sorted.length / took,
         sorted[sorted.length / 2] / 1e3,
-        sorted[(int) (sorted.length * 0.99)] / 1e3);
+        sorted[(int) (sorted.length * 0.99)] / 1e3,
+        cpu / 1e3 / sorted.length);
+  }
+
+  private static long cpuNanos() {
+    ProcessHandle self = ProcessHandle.current();
+    return Stream.concat(Stream.of(self), self.children())
+        .flatMap(process -> process.info().totalCpuDuration().stream())
+        .mapToLong(Duration::toNanos)
+        .sum();
   }
 }

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -20,11 +22,14 @@ final class EtcdTarget implements CommitTarget {
   private static final int MEMBERS = 3;
   private static final int START_SECONDS = 30;
   private static final int RETRY_MILLIS = 10;
+  private static final Duration RECEIPT_LIFE = Duration.ofHours(24);
+  private static final int FINGERPRINT_BYTES = 16;
 
   private final BenchFolder folder;
   private final List<Process> processes;
   private final List<EtcdClient> clients;
   private final int leader;
+  private final String version;
 
   private EtcdTarget(BenchFolder folder, List<Process> processes, List<EtcdClient> clients)
       throws InterruptedException {
@@ -32,6 +37,7 @@ final class EtcdTarget implements CommitTarget {
     this.processes = processes;
     this.clients = clients;
     this.leader = awaitLeader(clients);
+    this.version = clients.get(leader).version();
   }
 
   static EtcdTarget start() {
@@ -101,7 +107,39 @@ final class EtcdTarget implements CommitTarget {
 
   @Override
   public CompletionStage<?> put(int key, byte[] value) {
-    return clients.get(leader).put(("c" + key).getBytes(StandardCharsets.UTF_8), value);
+    return clients.get(leader).put(utf8("c" + key), value);
+  }
+
+  /**
+   * Returns a target that does the work of a {@link TransactionTarget} in this etcd cluster. Each
+   * write checks that its request id is new, and stores the value together with a receipt that
+   * expires. Unlike Swarm4J, the client computes no fingerprint of the request, and etcd deletes no
+   * receipt during the benchmark.
+   */
+  CommitTarget transactions() {
+    EtcdClient client = clients.get(leader);
+    long lease = client.grantLease(RECEIPT_LIFE);
+    AtomicLong requests = new AtomicLong();
+    return new CommitTarget() {
+      @Override
+      public CompletionStage<?> put(int key, byte[] value) {
+        byte[] receipt = utf8("r" + requests.incrementAndGet());
+        return client.putOnce(utf8("c" + key), value, receipt, new byte[FINGERPRINT_BYTES], lease);
+      }
+
+      @Override
+      public void close() {
+        // The enclosing target owns the cluster.
+      }
+    };
+  }
+
+  String version() {
+    return version;
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   /**

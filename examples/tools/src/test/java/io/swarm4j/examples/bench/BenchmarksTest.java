@@ -18,7 +18,7 @@ import picocli.CommandLine;
 class BenchmarksTest {
 
   @ParameterizedTest
-  @EnumSource(names = {"START", "COMMIT", "NODE"})
+  @EnumSource(names = {"START", "COMMIT", "TRANSACT", "NODE"})
   @Timeout(480)
   @Tag("integration")
   void benchmarkWorks(Benchmark benchmark) {
