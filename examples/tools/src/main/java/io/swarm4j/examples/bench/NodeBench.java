@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Measures how quickly a node becomes ready and how quickly it creates a service. The node is
+ * Measures how quickly a node becomes ready and how quickly it answers the docker CLI. The node is
  * installed from the server archive and set up with {@code swarm4j prepare}. The nodes run on a
  * test bed host, where all ports are free.
  */
@@ -61,9 +61,7 @@ final class NodeBench {
       bench.used(extent);
       bench.withOthers(extent.samples());
       List<Measurement> all = new ArrayList<>(bench.figures());
-      try (InstalledNode node = bench.start("cli", containers(bed))) {
-        all.addAll(CliCreateBench.run(bed, node.socket(), extent));
-      }
+      all.addAll(new CliBench(bed).run(() -> bench.start("cli", containers(bed)), extent));
       return all;
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
