@@ -49,6 +49,7 @@ public final class ChangeFeed implements AutoCloseable {
   private final List<Watch> watches = new ArrayList<>();
   private final long maxRetainedBytes;
   private Commit[] ring;
+  private long[] weights; // The estimated heap size of each commit in the ring, in bytes.
   private long first = 1; // The oldest retained revision.
   private long last; // The revision of the newest commit in this feed.
   private long retainedBytes; // Estimated heap size of the retained commits, in bytes.
@@ -80,6 +81,7 @@ public final class ChangeFeed implements AutoCloseable {
     this.source = source;
     this.scope = scope;
     this.ring = new Commit[source == null ? 1024 : 0];
+    this.weights = new long[ring.length];
   }
 
   /**
@@ -200,28 +202,31 @@ public final class ChangeFeed implements AutoCloseable {
   }
 
   void publish(Commit commit) {
+    Commit retained = commit.withoutHistory();
+    long weight = weight(commit);
     List<Watch> wake;
     synchronized (lock) {
-      keep(commit);
+      keep(retained, weight);
       wake = watches.isEmpty() ? List.of() : List.copyOf(watches);
     }
     wake.forEach(Watch::wake);
   }
 
-  private void keep(Commit commit) {
+  private void keep(Commit commit, long weight) {
     if (commit.revision() - first >= ring.length) {
       grow();
     }
-    ring[(int) (commit.revision() % ring.length)] = commit.withoutHistory();
     last = commit.revision();
-    retainedBytes += weight(commit);
+    ring[(int) (last % ring.length)] = commit;
+    weights[(int) (last % ring.length)] = weight;
+    retainedBytes += weight;
     Instant old = commit.at().minus(KEPT_TIME);
     while (first < last) {
       int slot = (int) (first % ring.length);
       if (retainedBytes <= (ring[slot].at().isBefore(old) ? OLD_BYTES : maxRetainedBytes)) {
         break;
       }
-      retainedBytes -= weight(ring[slot]);
+      retainedBytes -= weights[slot];
       ring[slot] = null;
       first++;
     }
@@ -244,10 +249,15 @@ public final class ChangeFeed implements AutoCloseable {
 
   private void grow() {
     Commit[] larger = new Commit[ring.length * 2];
+    long[] largerWeights = new long[larger.length];
     for (long revision = first; revision <= last; revision++) {
-      larger[(int) (revision % larger.length)] = ring[(int) (revision % ring.length)];
+      int from = (int) (revision % ring.length);
+      int to = (int) (revision % larger.length);
+      larger[to] = ring[from];
+      largerWeights[to] = weights[from];
     }
     ring = larger;
+    weights = largerWeights;
   }
 
   /**
