@@ -58,7 +58,7 @@ record ScopeTable(
           : new ScopeTable(
               byId.put(scope.id(), scope), byName.put(scope.name(), scope), members, publishers);
     }
-    return withMember(change).withPorts(change);
+    return object instanceof Service ? withMember(change).withPorts(change) : withMember(change);
   }
 
   private ScopeTable withMember(Change change) {

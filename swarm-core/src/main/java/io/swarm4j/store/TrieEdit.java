@@ -259,6 +259,10 @@ final class TrieEdit {
    * itself.
    */
   private Object collapsed(TrieNode node) {
+    // Every child has at least two entries, so most nodes are ruled out without reading a child.
+    if (Long.bitCount(node.dataMap) + 2 * Long.bitCount(node.childMap) > HashTrie.BUCKET_LIMIT) {
+      return node;
+    }
     int dataEnd = width * Long.bitCount(node.dataMap);
     int length = dataEnd;
     for (int i = dataEnd; i < node.content.length; i++) {
@@ -269,9 +273,6 @@ final class TrieEdit {
       if (length > HashTrie.BUCKET_LIMIT * width) {
         return node;
       }
-    }
-    if (length > HashTrie.BUCKET_LIMIT * width) {
-      return node;
     }
     Object[] bucket = new Object[length];
     int data = 0;
