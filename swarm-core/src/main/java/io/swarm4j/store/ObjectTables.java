@@ -5,10 +5,14 @@ import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Meta;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
+import io.swarm4j.store.internal.ReceiptKinds;
 import io.swarm4j.store.internal.StoredKind;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +31,7 @@ final class ObjectTables {
 
   /**
    * The tables, indexed by the ordinal of their {@link StoredKind}. The tables for the cluster and
-   * for tasks are always empty.
+   * for tasks are always empty, and the table of records contains no receipts.
    */
   private final PersistentMap<? extends Id, ? extends StoreObject>[] tables;
 
@@ -101,7 +105,43 @@ final class ObjectTables {
    * are not found here.
    */
   @Nullable StoreObject get(Id id) {
-    return table(StoredKind.of(id)).get(id);
+    return get(StoredKind.of(id), id);
+  }
+
+  @Nullable StoreObject get(StoredKind kind, Id id) {
+    return id instanceof RecordId record ? records.get(record) : table(kind).get(id);
+  }
+
+  /** Returns the objects of one kind in all scopes. Tasks and the cluster object are not found. */
+  List<StoreObject> all(StoredKind kind) {
+    List<StoreObject> all = new ArrayList<>(table(kind).size());
+    table(kind).forEach((id, object) -> all.add(object));
+    if (kind == StoredKind.RECORD) {
+      records.receipts().forEach((id, receipt) -> all.add(receipt));
+    }
+    return all;
+  }
+
+  /**
+   * Returns the records of one scope and kind. Receipts have no index by kind. For a tenant's scope
+   * they are selected from that scope's records, so that listing them for every scope does not take
+   * quadratic time.
+   */
+  List<StoredRecord> recordsOf(String scope, String kind) {
+    if (!ReceiptKinds.includes(kind)) {
+      return records.of(scope, kind);
+    }
+    Iterable<StoredRecord> candidates =
+        scope.isEmpty()
+            ? records.receipts().values()
+            : scopes.owned(scope, StoredRecord.class, this::get);
+    List<StoredRecord> found = new ArrayList<>();
+    for (StoredRecord record : candidates) {
+      if (record.kind().equals(kind) && record.scope().equals(scope)) {
+        found.add(record);
+      }
+    }
+    return found;
   }
 
   @Nullable StoreObject named(String scope, StoredKind kind, String name) {
@@ -180,6 +220,13 @@ final class ObjectTables {
       kept[kind.ordinal()] = PersistentMap.empty();
     }
     return new ObjectTables(cluster, kept, names, volumes, scopes, RecordTable.EMPTY);
+  }
+
+  ObjectTables withoutReceipts() {
+    return records.receipts().isEmpty()
+        ? this
+        : new ObjectTables(
+            cluster, tables.clone(), names, volumes, scopes, records.withoutReceipts());
   }
 
   /**

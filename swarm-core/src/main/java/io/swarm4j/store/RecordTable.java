@@ -4,6 +4,7 @@ import io.swarm4j.model.Id;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.store.internal.ReceiptKinds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * An immutable table of the {@link StoredRecord} objects of one state, with an index of the objects
  * that each record owns.
  *
+ * @param byId all records except {@linkplain ReceiptKinds receipts}
+ * @param receipts the receipts. Almost every request adds one receipt and later deletes it, so they
+ *     have their own map without further indexes, which can be {@linkplain #withoutReceipts
+ *     dropped} in constant time
  * @param totals the number and total size of the records in each scope, keyed by scope name.
  *     Records that the swarm stores for its own use are not counted
  * @param owned the ids of the objects that each record owns, keyed by the record's id. An entry may
@@ -20,11 +25,13 @@ import org.jspecify.annotations.Nullable;
  */
 record RecordTable(
     PersistentMap<RecordId, StoredRecord> byId,
+    PersistentMap<RecordId, StoredRecord> receipts,
     PersistentMap<Kind, PersistentSet<RecordId>> byKind,
     PersistentMap<String, Total> totals,
     PersistentMap<RecordId, PersistentSet<Id>> owned) {
   static final RecordTable EMPTY =
       new RecordTable(
+          PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
@@ -46,6 +53,16 @@ record RecordTable(
     private static final Total NONE = new Total(0, 0);
   }
 
+  @Nullable StoredRecord get(RecordId id) {
+    StoredRecord record = byId.get(id);
+    return record != null ? record : receipts.get(id);
+  }
+
+  RecordTable withoutReceipts() {
+    return new RecordTable(byId, PersistentMap.empty(), byKind, totals, owned);
+  }
+
+  /** Returns the records of one scope and kind. Receipts are not found by this method. */
   List<StoredRecord> of(String scope, String kind) {
     List<StoredRecord> found = new ArrayList<>();
     for (RecordId id : members(byKind, new Kind(scope, kind))) {
@@ -78,18 +95,23 @@ record RecordTable(
     }
     var index = before == null ? owned : without(owned, before, change.id());
     index = after == null ? index : with(index, after, change.id());
-    return new RecordTable(table.byId, table.byKind, table.totals, index);
+    return new RecordTable(table.byId, table.receipts, table.byKind, table.totals, index);
   }
 
   private RecordTable with(Change change, StoredRecord record) {
+    if (ReceiptKinds.includes(record.kind())) {
+      var changed =
+          change.after() == null ? receipts.remove(record.id()) : receipts.put(record.id(), record);
+      return new RecordTable(byId, changed, byKind, totals, owned);
+    }
     Kind kind = new Kind(record.scope(), record.kind());
     var sums = record.isReserved() ? totals : counted(change, record.scope());
     if (change.after() == null) {
       return new RecordTable(
-          byId.remove(record.id()), without(byKind, kind, record.id()), sums, owned);
+          byId.remove(record.id()), receipts, without(byKind, kind, record.id()), sums, owned);
     }
     var kinds = change.before() == null ? with(byKind, kind, record.id()) : byKind;
-    return new RecordTable(byId.put(record.id(), record), kinds, sums, owned);
+    return new RecordTable(byId.put(record.id(), record), receipts, kinds, sums, owned);
   }
 
   private PersistentMap<String, Total> counted(Change change, String scope) {

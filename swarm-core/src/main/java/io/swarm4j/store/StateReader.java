@@ -88,7 +88,7 @@ abstract class StateReader implements State {
 
   private @Nullable StoreObject get(StoredKind kind, Id id) {
     note(Query.OBJECT, id);
-    return rule().visible(objectTables().table(kind).get(id));
+    return rule().visible(objectTables().get(kind, id));
   }
 
   /**
@@ -107,14 +107,12 @@ abstract class StateReader implements State {
           default ->
               rule().isTenant() && kind != StoredKind.NODE
                   ? objects.scopes().owned(rule().scope(), kind.type(), objects::get)
-                  : seen(objects.table(kind));
+                  : seen(objects.all(kind));
         };
     return (List<T>) seen;
   }
 
-  private List<StoreObject> seen(PersistentMap<Id, StoreObject> table) {
-    List<StoreObject> all = new ArrayList<>(table.size());
-    table.forEach((id, object) -> all.add(object));
+  private List<StoreObject> seen(List<StoreObject> all) {
     return hides() ? rule().visible(all) : all;
   }
 
@@ -254,7 +252,7 @@ abstract class StateReader implements State {
   @Override
   public List<StoredRecord> records(String kind) {
     note(Query.RECORDS, kind, "", null);
-    return objectTables().records().of(rule().scope(), kind);
+    return objectTables().recordsOf(rule().scope(), kind);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.store.internal.ReceiptKinds;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,13 +38,13 @@ public final class RequestReceipts {
    * The record kind of receipts for requests with a user-supplied request id. A receipt is a stored
    * record which shows that a request has been applied.
    */
-  public static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
+  public static final String OF_REQUESTS = ReceiptKinds.OF_REQUESTS;
 
   /**
    * The record kind of short-lived receipts, which are needed only while their API call is in
    * progress. A receipt is the stored record that a request was applied.
    */
-  public static final String OF_WRITES = StoredRecord.RESERVED + "write";
+  public static final String OF_WRITES = ReceiptKinds.OF_WRITES;
 
   /**
    * The minimum time for which receipts of the kind {@link #OF_WRITES} are kept. A receipt is a
@@ -90,8 +91,7 @@ public final class RequestReceipts {
   }
 
   public static boolean isReceipt(StoreObject object) {
-    return object instanceof StoredRecord record
-        && (record.kind().equals(OF_WRITES) || record.kind().equals(OF_REQUESTS));
+    return object instanceof StoredRecord record && ReceiptKinds.includes(record.kind());
   }
 
   /**

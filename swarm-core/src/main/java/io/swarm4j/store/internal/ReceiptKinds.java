@@ -1,0 +1,22 @@
+package io.swarm4j.store.internal;
+
+import io.swarm4j.model.StoredRecord;
+
+/**
+ * The kinds of the records that serve as receipts. A receipt shows that a request has been applied,
+ * so that a retry is not applied again.
+ */
+public final class ReceiptKinds {
+  /** The kind of the receipts for requests with a user-supplied request id. */
+  public static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
+
+  /** The kind of the receipts that are needed only while their API call is in progress. */
+  public static final String OF_WRITES = StoredRecord.RESERVED + "write";
+
+  private ReceiptKinds() {}
+
+  /** Returns whether the records of the given kind are receipts. */
+  public static boolean includes(String kind) {
+    return kind.equals(OF_REQUESTS) || kind.equals(OF_WRITES);
+  }
+}
