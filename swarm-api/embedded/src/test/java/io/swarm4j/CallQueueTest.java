@@ -173,6 +173,23 @@ class CallQueueTest {
   }
 
   @Test
+  void aCallThatIsDroppedInTheCommitThatQueuesItLearnsWhy() {
+    managers.holdWrites();
+    var call = call(follower, "a", LONG);
+    leader.services().apply(JOB.withJob(POLICY.withRequired(Set.of("what"))));
+
+    managers.heal();
+    time.advance(MOMENT);
+    managers.catchUp();
+    time.advance(MOMENT);
+
+    assertThat(call)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(InvalidSpecException.class);
+  }
+
+  @Test
   void admissionHooksJudgeACallBeforeItWaits() {
     for (Swarm swarm : List.of(leader, follower)) {
       assertThat(call(swarm, "mallory", LONG))

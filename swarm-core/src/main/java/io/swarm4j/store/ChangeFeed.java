@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * that falls behind the oldest retained commit is closed and notified through {@link
  * Listener#lost}.
  *
+ * <p>The states in a delivered commit contain neither the swarm's change history nor the receipts
+ * of requests. A watcher that waits for a receipt finds it among the commit's changes.
+ *
  * <p>This class is thread-safe.
  */
 public final class ChangeFeed implements AutoCloseable {
@@ -202,7 +205,7 @@ public final class ChangeFeed implements AutoCloseable {
   }
 
   void publish(Commit commit) {
-    Commit retained = commit.withoutHistory();
+    Commit retained = commit.withoutHistory().withoutReceipts();
     long weight = weight(commit);
     List<Watch> wake;
     synchronized (lock) {

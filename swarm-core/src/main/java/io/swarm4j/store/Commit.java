@@ -33,4 +33,20 @@ public record Commit(
         StoredHistory.forgotten(before),
         StoredHistory.forgotten(after));
   }
+
+  /**
+   * Returns a copy of this commit whose {@code before} and {@code after} states do not contain the
+   * receipts of requests. A caller can retain the copy without keeping earlier versions of the
+   * large map of receipts in memory. The list of changes still includes the changes to receipts.
+   */
+  Commit withoutReceipts() {
+    return new Commit(
+        revision, at, requests, changes, withoutReceipts(before), withoutReceipts(after));
+  }
+
+  private static View withoutReceipts(View state) {
+    return state.objectTables().records().receipts().isEmpty()
+        ? state
+        : state.withSameConfinement(new View(state.tables().withoutReceipts()));
+  }
 }

@@ -223,10 +223,8 @@ final class ObjectTables {
   }
 
   ObjectTables withoutReceipts() {
-    return records.receipts().isEmpty()
-        ? this
-        : new ObjectTables(
-            cluster, tables.clone(), names, volumes, scopes, records.withoutReceipts());
+    return new ObjectTables(
+        cluster, tables.clone(), names, volumes, scopes, records.withoutReceipts());
   }
 
   /**

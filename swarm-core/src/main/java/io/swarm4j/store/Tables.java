@@ -44,6 +44,10 @@ record Tables(
     return new Tables(revision, objects, tasks, slots, onNode, newChronicle);
   }
 
+  Tables withoutReceipts() {
+    return new Tables(revision, objects.withoutReceipts(), tasks, slots, onNode, chronicle);
+  }
+
   /** Returns a copy without the secrets, configs, records and usage accounts. */
   Tables withoutPayloads() {
     return new Tables(revision, objects.withoutPayloads(), tasks, slots, onNode, chronicle);

@@ -23,6 +23,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.orchestrator.JobWrites;
+import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -35,6 +36,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -126,6 +128,15 @@ final class JobCall {
       }
       return state.record(ticket) != null;
     }
+
+    /**
+     * Returns whether the leader has stored this request's receipt. The state of a watched commit
+     * contains no receipts, so the commit's changes are searched too.
+     */
+    private boolean hasReceiptIn(State state, List<Change> changes) {
+      return state.record(receipt.id()) != null
+          || changes.stream().anyMatch(change -> change.id().equals(receipt.id()));
+    }
   }
 
   private JobCall(
@@ -192,7 +203,7 @@ final class JobCall {
                 host.state(),
                 loop,
                 host.known().revision(),
-                commit -> check(commit.after()),
+                commit -> check(commit.after(), commit.changes()),
                 gap -> checkAfterGap());
       }
       // Submits the request to run the job without recording its reads for conflict detection. That
@@ -312,10 +323,16 @@ final class JobCall {
   private void checkAfterGap() {
     View state = host.known();
     submission.missedCommits |= submission.guard.hasWritten();
-    check(state);
+    check(state, List.of());
   }
 
-  private void check(View state) {
+  /**
+   * Advances this call according to a new state.
+   *
+   * @param changes the changes of the commit that produced the state, or an empty list if the state
+   *     was read from the store
+   */
+  private void check(View state, List<Change> changes) {
     if (result.isDone() || state.revision() < seen) {
       return;
     }
@@ -346,12 +363,13 @@ final class JobCall {
       current.missedCommits = false;
       obstacle = JOB_IS_FULL;
     } else {
-      checkWithoutRun(state, current, present);
+      checkWithoutRun(state, changes, current, present);
     }
   }
 
-  private void checkWithoutRun(View state, Submission current, @Nullable Service present) {
-    boolean accepted = current.wasQueued || state.record(current.receipt.id()) != null;
+  private void checkWithoutRun(
+      View state, List<Change> changes, Submission current, @Nullable Service present) {
+    boolean accepted = current.wasQueued || current.hasReceiptIn(state, changes);
     if (current.missedCommits && (accepted || current.guard.mayHaveLostReceipt(state))) {
       result.completeExceptionally(
           new OutcomeUnknownException(
