@@ -10,6 +10,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.store.history.Chronicle;
@@ -303,13 +304,28 @@ public final class StoreTransaction extends StateReader implements Transaction {
   void replay(LogEntry entry) {
     for (StoreObject object : entry.puts()) {
       StoreObject before = object(object.id());
-      StoreObject after =
-          object instanceof Service service && before instanceof Service earlier
-              ? service.sharingSpecsOf(earlier)
-              : object;
-      write(after, before);
+      write(sharingParts(object, before), before);
     }
     entry.deletes().forEach(this::delete);
+  }
+
+  /**
+   * Returns an object that equals a decoded one, but reuses the parts that are already in memory.
+   * Decoding creates a separate copy of each part, even where the leader's objects share it.
+   */
+  private StoreObject sharingParts(StoreObject decoded, @Nullable StoreObject before) {
+    if (decoded instanceof Service service && before instanceof Service earlier) {
+      return service.sharingSpecsOf(earlier);
+    } else if (decoded instanceof StoredRecord record) {
+      Meta usual = before == null ? newMeta.in(record.scope()) : updated(before.meta());
+      return new StoredRecord(
+          before instanceof StoredRecord earlier ? earlier.id() : record.id(),
+          usual.equals(record.meta()) ? usual : record.meta(),
+          record.kind().intern(),
+          record.name(),
+          record.value());
+    }
+    return decoded;
   }
 
   /**
