@@ -1,11 +1,13 @@
 package io.swarm4j.store.codec;
 
 import io.swarm4j.model.Meta;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.SwarmException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -150,11 +152,22 @@ final class CodecFactory {
     open(accessor, owner);
     return () -> {
       try {
-        return LOOKUP.unreflect(accessor);
-      } catch (IllegalAccessException closed) {
+        return owner == Payload.class ? fieldOf(component) : LOOKUP.unreflect(accessor);
+      } catch (ReflectiveOperationException closed) {
         throw notAccessible(owner, closed);
       }
     };
+  }
+
+  /**
+   * Returns a handle that reads the field of a record component directly. This avoids the defensive
+   * copy that the accessor of a {@link Payload} makes. The codec only reads the array.
+   */
+  private static MethodHandle fieldOf(RecordComponent component)
+      throws ReflectiveOperationException {
+    Field field = component.getDeclaringRecord().getDeclaredField(component.getName());
+    open(field, component.getDeclaringRecord());
+    return LOOKUP.unreflectGetter(field);
   }
 
   private static Constructor<?> canonicalConstructor(Class<?> type, RecordComponent[] declared) {

@@ -49,6 +49,10 @@ public final class EncodeBuffer {
     return ByteBuffer.wrap(bytes, 0, size).slice();
   }
 
+  int capacity() {
+    return bytes.length;
+  }
+
   void truncate(int newSize) {
     size = newSize;
   }
@@ -150,7 +154,9 @@ public final class EncodeBuffer {
 
   private void ensure(int more) {
     if (bytes.length - size < more) {
-      bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), bytes.length * 2));
+      // Leaves spare room after a large value, because the next byte would double the array.
+      int needed = Math.addExact(size + FIRST_CAPACITY, more);
+      bytes = Arrays.copyOf(bytes, Math.max(needed, bytes.length * 2));
     }
   }
 }

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,13 @@ import org.jspecify.annotations.Nullable;
  * slow, so create one instance and reuse it.
  */
 public final class RecordCodec {
+  /** The capacity in bytes up to which a buffer is kept for reuse. */
+  private static final int MAX_SPARE_BYTES = 128 << 10;
+
   private final Map<Type, ValueCodec> codecs = new ConcurrentHashMap<>(ScalarCodec.all());
+
+  /** A buffer that the next encoding reuses, or null while an encoding uses it. */
+  private final AtomicReference<@Nullable EncodeBuffer> spare = new AtomicReference<>();
 
   private RecordCodec() {}
 
@@ -57,9 +64,14 @@ public final class RecordCodec {
    *     records are nested more than 100 levels deep
    */
   public <T> byte[] encode(Class<T> type, T value) {
-    EncodeBuffer buffer = new EncodeBuffer();
+    EncodeBuffer buffer = Objects.requireNonNullElseGet(spare.getAndSet(null), EncodeBuffer::new);
     encode(type, value, buffer);
-    return buffer.toByteArray();
+    byte[] encoded = buffer.toByteArray();
+    if (buffer.capacity() <= MAX_SPARE_BYTES) {
+      buffer.reset();
+      spare.set(buffer);
+    }
+    return encoded;
   }
 
   /**

@@ -5,7 +5,6 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.codec.EncodeBuffer;
 import io.swarm4j.store.codec.RecordCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -59,12 +58,7 @@ public final class EntrySize {
     if (object instanceof Task task && ofContent(task.status()) == 0) {
       return TASK_BYTES;
     }
-    if (object == null) {
-      return 0;
-    }
-    EncodeBuffer buffer = new EncodeBuffer();
-    Encoder.CODEC.encode(StoreObject.class, object, buffer);
-    return buffer.size();
+    return object == null ? 0 : Encoder.CODEC.encode(StoreObject.class, object).length;
   }
 
   /**
