@@ -99,11 +99,25 @@ final class NodeSocket {
    * the response.
    */
   static String ask(Path socket, String method, String path) {
+    return ask(socket, method, path, "");
+  }
+
+  /**
+   * Sends an HTTP request to the given Unix socket, and returns the body of the response.
+   *
+   * @param json the body of the request, or an empty string
+   */
+  static String ask(Path socket, String method, String path, String json) {
     String request =
         method
             + " "
             + path
-            + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+            + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+            + (json.isEmpty() ? "" : "Content-Type: application/json\r\n")
+            + "Content-Length: "
+            + json.getBytes(UTF_8).length
+            + "\r\n\r\n"
+            + json;
     String answer;
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
       channel.write(ByteBuffer.wrap(request.getBytes(UTF_8)));
@@ -120,7 +134,7 @@ final class NodeSocket {
     }
     int end = answer.indexOf("\r\n\r\n");
     String text = end < 0 ? "" : answer.substring(end + 4).strip();
-    if (!answer.startsWith("HTTP/1.1 200")) {
+    if (!answer.startsWith("HTTP/1.1 20")) {
       String why = Json.errorText(text).replaceFirst("^rpc error: code = \\w+ desc = ", "");
       throw new SwarmException("the node rejected the request: " + why);
     }

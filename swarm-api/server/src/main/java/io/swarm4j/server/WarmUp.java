@@ -29,6 +29,18 @@ final class WarmUp {
   private static final long POLL_MILLIS = 20;
   private static final String WORKER = "--worker";
 
+  /**
+   * A service as the docker CLI sends it. No node satisfies its constraint, so its task is never
+   * started, and its image is never looked up.
+   */
+  private static final String SERVICE =
+      """
+      {"Name": "web", "Labels": {}, "Mode": {"Replicated": {}}, "EndpointSpec": {"Mode": "vip"},
+       "TaskTemplate": {"ContainerSpec": {"Image": "web:1", "Init": false, "DNSConfig": {}},
+         "Resources": {"Limits": {}, "Reservations": {}}, "ForceUpdate": 0,
+         "Placement": {"Constraints": ["node.labels.place==none"]}}}
+      """;
+
   private final Path folder;
   private final List<String> workerJvm;
 
@@ -59,12 +71,26 @@ final class WarmUp {
    * instead, which serves the same API.
    */
   private void addWorker(SwarmNode first, ShutdownSignal unused) throws Exception {
+    useService(socket("m1"));
     String settings =
         "docker-host = unix://" + socket("m1").toUri().getRawPath() + join(first, NodeRole.WORKER);
     run("w1", settings, (node, signal) -> {});
     if (!workerJvm.isEmpty()) {
       runWorkerApart(settings);
     }
+  }
+
+  /** Sends the requests with which the docker CLI creates, lists and removes a service. */
+  private static void useService(Path socket) {
+    String ofService = NodeSocket.parameter("filters", "{\"service\":{\"web\":true}}");
+    NodeSocket.ask(socket, "GET", "/_ping");
+    NodeSocket.ask(socket, "POST", "/v1.41/services/create", SERVICE);
+    for (String path :
+        List.of(
+            "services?status=true", "services/web", "tasks?" + ofService, "nodes", "nodes/m1")) {
+      NodeSocket.ask(socket, "GET", "/v1.41/" + path);
+    }
+    NodeSocket.ask(socket, "DELETE", "/v1.41/services/web");
   }
 
   /**
