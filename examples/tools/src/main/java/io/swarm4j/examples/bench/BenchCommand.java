@@ -58,7 +58,8 @@ public final class BenchCommand implements Callable<Integer> {
   @Option(
       names = "--page",
       description =
-          "Also updates the table of results in this Markdown file, such as docs/performance.md.")
+          "Also updates the table of results and its chart in this Markdown file, such as"
+              + " docs/performance.md.")
   private @Nullable Path page;
 
   @Override

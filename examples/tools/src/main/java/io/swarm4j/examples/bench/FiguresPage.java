@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -18,11 +20,13 @@ import java.util.stream.Stream;
  * result, the result of a comparable program, and the date of the measurement.
  *
  * <p>An update only refreshes the rows that the table already has, so the page decides which
- * results appear. Rows are added only if the table is empty.
+ * results appear. Rows are added only if the table is empty. If the page shows an image with the
+ * file name {@code ratios.svg}, that file is redrawn as a {@link RatioChart} of the table.
  */
 final class FiguresPage {
   private static final String BEGIN = "<!-- figures -->";
   private static final String END = "<!-- end of figures -->";
+  private static final Pattern CHART = Pattern.compile("!\\[.*]\\(((?:[^()]*/)?ratios\\.svg)\\)");
   private static final List<String> HEAD =
       List.of("| figure | Swarm4J | peer | measured |", "| --- | --- | --- | --- |");
 
@@ -64,6 +68,12 @@ final class FiguresPage {
     written.addAll(rows.values());
     written.addAll(lines.subList(end, lines.size()));
     Files.write(page, written);
+    Matcher link = CHART.matcher(String.join("\n", lines));
+    if (link.find()) {
+      Path chart = page.toAbsolutePath().resolveSibling(link.group(1));
+      Files.createDirectories(chart.getParent());
+      Files.write(chart, RatioChart.svg(RatioChart.bars(rows.values())));
+    }
   }
 
   private static String row(Measurement figure, LocalDate day) {
