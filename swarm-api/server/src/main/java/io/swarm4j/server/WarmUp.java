@@ -86,8 +86,7 @@ final class WarmUp {
     NodeSocket.ask(socket, "GET", "/_ping");
     NodeSocket.ask(socket, "POST", "/v1.41/services/create", SERVICE);
     for (String path :
-        List.of(
-            "services?status=true", "services/web", "tasks?" + ofService, "nodes", "nodes/m1")) {
+        List.of("services?status=true", "services/web", "tasks?" + ofService, "nodes")) {
       NodeSocket.ask(socket, "GET", "/v1.41/" + path);
     }
     NodeSocket.ask(socket, "DELETE", "/v1.41/services/web");
