@@ -400,6 +400,16 @@ class SwarmNodeTest {
   }
 
   @Test
+  void aNodeJoinsAManagerThatAdvertisesAHostName() {
+    SwarmNode manager = nodes.own(nodes.builder("named").advertise("localhost").start());
+    manager.init();
+
+    SwarmNode worker = nodes.worker(manager, "w1");
+
+    assertThat(worker.managers()).singleElement().asString().startsWith("localhost:");
+  }
+
+  @Test
   void closingAManagerThatTheOthersDoNotReachYetTakesItBack() {
     SwarmNode manager = nodes.manager();
     CompletableFuture<Void> admitted = new CompletableFuture<>();

@@ -47,6 +47,11 @@ public record HostPort(String host, int port) {
     return new HostPort(host, Integer.parseInt(port));
   }
 
+  /** Returns whether the host is an IP address, so that {@link #resolve} needs no lookup. */
+  public boolean isNumeric() {
+    return host.indexOf(':') >= 0 || host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9'));
+  }
+
   /** Returns the socket address, and resolves the host name now. The lookup may block. */
   public InetSocketAddress resolve() {
     return new InetSocketAddress(host, port);

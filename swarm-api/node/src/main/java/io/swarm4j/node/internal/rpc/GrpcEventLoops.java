@@ -37,11 +37,18 @@ public final class GrpcEventLoops implements AutoCloseable {
 
   private final boolean epoll = Epoll.isAvailable();
   private final EventLoopGroup group;
+  private final ThreadFactory lookups;
 
   public GrpcEventLoops(String name, Time time) {
+    lookups = time.newThreads(name + "-dns");
     ThreadFactory threads = time.newThreads(name);
     group =
         epoll ? new EpollEventLoopGroup(THREADS, threads) : new NioEventLoopGroup(THREADS, threads);
+  }
+
+  /** Returns the factory for threads that resolve host names, which the event loops must not do. */
+  ThreadFactory lookups() {
+    return lookups;
   }
 
   public EventLoopGroup group() {

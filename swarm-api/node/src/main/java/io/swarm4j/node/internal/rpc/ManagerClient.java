@@ -122,13 +122,21 @@ public final class ManagerClient implements AutoCloseable {
     channel.shutdown();
   }
 
+  @SuppressWarnings("deprecation") // The alternative is a registry that the whole JVM shares.
+  private NettyChannelBuilder builderFor(HostPort address) {
+    return address.isNumeric()
+        ? NettyChannelBuilder.forAddress(address.resolve())
+        : NettyChannelBuilder.forTarget(HostLookup.TARGET)
+            .nameResolverFactory(new HostLookup(address::resolve, loops.lookups()));
+  }
+
   private ManagedChannel connect(HostPort address, SslContext context) {
-    return NettyChannelBuilder.forAddress(address.resolve())
+    return builderFor(address)
         .sslContext(context)
         .eventLoopGroup(loops.group())
         .channelType(loops.connecting())
         .directExecutor()
-        // Runs name resolution inline. It cannot block, because the address is already resolved.
+        // Runs the resolver inline. It cannot block, because a lookup has a thread of its own.
         .offloadExecutor(Runnable::run)
         .maxInboundMessageSize(LARGEST_MESSAGE)
         // Keep-alive closes connections that a network partition has left half-open.
