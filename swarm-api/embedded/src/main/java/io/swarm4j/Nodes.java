@@ -29,10 +29,11 @@ public interface Nodes {
 
   /**
    * Starts another node in this JVM, joins it to the swarm, and waits up to 30 seconds for it to
-   * become ready.
+   * become ready. A node that takes longer stays in the swarm and keeps trying to become ready, so
+   * this method returns it instead of failing.
    *
    * @param options the name, role and labels of the node
-   * @return the new node
+   * @return the new node, whose {@link Node#status()} shows whether it became ready in time
    * @throws io.swarm4j.model.ConflictException if a running node already has this name, if a
    *     manager is added to a simulated swarm, or if the swarm's nodes are separate processes,
    *     which join with a token instead
