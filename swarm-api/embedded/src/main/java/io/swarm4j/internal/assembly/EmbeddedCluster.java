@@ -573,7 +573,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (faults != null) {
       Closeables.quietly(faults::prepareToClose);
     }
-    if (options.dataDirectory() != null) {
+    // A swarm has no managers if its start failed because of the data directory.
+    if (options.dataDirectory() != null && !members.all().isEmpty()) {
       Closeables.quietly(
           () -> host.waiting().join(new UsageApi(host).checkpoint(), USAGE_CHECKPOINT_TIMEOUT));
     }
