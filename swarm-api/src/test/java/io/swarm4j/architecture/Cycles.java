@@ -10,19 +10,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 
 /** Finds cycles of dependencies between classes. */
 final class Cycles {
 
   private Cycles() {}
 
-  /**
-   * Returns a condition that no chain of dependencies leads from a class back to that class.
-   *
-   * @param exempt the names of the classes that may refer back to the class
-   */
-  static ArchCondition<JavaClass> notBeUsedByWhatItUses(Set<String> exempt) {
+  /** Returns a condition that no chain of dependencies leads from a class back to that class. */
+  static ArchCondition<JavaClass> notBeUsedByWhatItUses() {
     return new ArchCondition<>("not be used by a class that it uses") {
       @Override
       public void check(JavaClass start, ConditionEvents events) {
@@ -33,7 +28,7 @@ final class Cycles {
           for (Dependency dependency : user.getDirectDependenciesFromSelf()) {
             JavaClass used = dependency.getTargetClass().getBaseComponentType();
             String path = paths.get(user) + " -> " + used.getName();
-            if (used.equals(start) && !isPartOf(user, start) && !exempt.contains(user.getName())) {
+            if (used.equals(start) && !isPartOf(user, start)) {
               events.add(SimpleConditionEvent.violated(dependency, path));
             } else if (used.getName().startsWith("io.swarm4j.")
                 && paths.putIfAbsent(used, path) == null) {

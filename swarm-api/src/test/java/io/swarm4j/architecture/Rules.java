@@ -18,7 +18,6 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
@@ -105,7 +104,7 @@ final class Rules {
     return classes()
         .that()
         .haveFullyQualifiedName(Host.class.getName())
-        .should(Cycles.notBeUsedByWhatItUses(Set.of(NodeAccess.class.getName())))
+        .should(Cycles.notBeUsedByWhatItUses())
         .because("the API classes build on Host, and Host builds on the classes below it");
   }
 

@@ -114,9 +114,4 @@ public interface NodeAccess {
     facade.withdrawCalls();
     facade.release();
   }
-
-  /** Calls {@link #close(Facade, Duration)}, which new implementations should override instead. */
-  default void close(Host facade, Duration limit) {
-    close((Facade) facade, limit);
-  }
 }

@@ -7,7 +7,6 @@ import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
-import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
@@ -129,7 +128,7 @@ record ManagerBackend(
    * everything else, including the manager.
    */
   @Override
-  public void close(Host facade, Duration limit) {
+  public void close(Facade facade, Duration limit) {
     facade.release();
     forwarder.close();
     leaderStreams.close();
