@@ -1,7 +1,6 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.model.FileTarget;
-import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -21,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * File system utilities for creating private directories, writing secret and config files, and
- * measuring and deleting directory trees.
+ * measuring directory trees.
  */
 public final class Folders {
   private static final Set<PosixFilePermission> PRIVATE =
@@ -164,13 +163,5 @@ public final class Folders {
       throw new UncheckedIOException(unreadable);
     }
     return bytes.get();
-  }
-
-  /**
-   * Deletes a directory recursively without following symbolic links. Files that are deleted
-   * concurrently cause no error.
-   */
-  public static void delete(Path folder) throws IOException {
-    LocalFiles.deleteTree(folder);
   }
 }

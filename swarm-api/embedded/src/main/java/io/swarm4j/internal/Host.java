@@ -52,8 +52,6 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   /** The default time that tasks are given to stop when a swarm or node is closed. */
   public static final Duration CLOSE_LIMIT = Duration.ofSeconds(15);
 
-  public static final String CLOSED = StateAccess.CLOSED;
-
   private static final Duration WITHDRAWAL_LIMIT = Duration.ofSeconds(2);
 
   private final SwarmOptions options;

@@ -10,7 +10,6 @@ import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -65,11 +64,6 @@ public record Waiting(Time time) {
             + Durations.rounded(limit)
             + "; check whether the change took effect before you repeat it";
     return cause == null ? new UnavailableException(text) : new UnavailableException(text, cause);
-  }
-
-  /** Returns the underlying cause of a failure by unwrapping any {@link CompletionException}s. */
-  public static Throwable cause(Throwable failure) {
-    return Failures.cause(failure);
   }
 
   private static SwarmException unwrap(ExecutionException failed) {

@@ -11,7 +11,6 @@ import io.swarm4j.ExecResult;
 import io.swarm4j.Logs;
 import io.swarm4j.event.AuditEvent;
 import io.swarm4j.event.AuditReport;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
@@ -35,6 +34,7 @@ import io.swarm4j.stream.LogQuery;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.Mounts;
 import io.swarm4j.time.RealTime;
+import io.swarm4j.time.internal.Failures;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -247,7 +247,7 @@ class ManagersTest {
         .handle(
             (created, failure) -> {
               if (failure != null) {
-                assertThat(Waiting.cause(failure)).isInstanceOf(ConflictException.class);
+                assertThat(Failures.cause(failure)).isInstanceOf(ConflictException.class);
               }
               return failure == null;
             })

@@ -2,10 +2,10 @@ package io.swarm4j.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.Folders;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -91,7 +91,7 @@ public final class TestCluster implements AutoCloseable {
 
   void loseDisk(int member) {
     try {
-      Folders.delete(directory(member));
+      LocalFiles.deleteTree(directory(member));
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

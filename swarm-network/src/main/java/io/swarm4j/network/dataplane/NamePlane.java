@@ -13,6 +13,7 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Backoff;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class NamePlane implements AutoCloseable {
   private @Nullable AddressHolders holders;
 
   private View view = View.EMPTY;
-  private Duration retry = FIRST_RETRY;
+  private final Backoff backoff = Backoff.doubling(FIRST_RETRY, LAST_RETRY);
   private boolean retrying;
   private volatile @Nullable DnsServer server;
   private boolean closed;
@@ -211,12 +212,11 @@ final class NamePlane implements AutoCloseable {
       }
     }
     if (!before.containsAll(refused)) {
-      retry = FIRST_RETRY;
+      backoff.reset();
       listen(view); // Try the fallback port immediately.
     } else if (!refused.isEmpty() && !retrying) {
       retrying = true;
-      loop.schedule(retry, this::retry);
-      retry = retry.compareTo(LAST_RETRY) < 0 ? retry.multipliedBy(2) : retry;
+      loop.schedule(backoff.next(), this::retry);
     }
   }
 

@@ -6,6 +6,7 @@ import io.swarm4j.internal.Folders;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -200,7 +201,7 @@ final class ProgramFiles {
     disk.erase();
     for (Path volume : namedVolumes) {
       for (Path entry : TaskRoot.entries(volume)) {
-        Folders.delete(entry);
+        LocalFiles.deleteTree(entry);
       }
     }
   }

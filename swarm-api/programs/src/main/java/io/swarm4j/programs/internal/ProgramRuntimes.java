@@ -4,7 +4,6 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.ImageNames;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.ProgramSpec;
@@ -16,6 +15,7 @@ import io.swarm4j.process.ProcessImages;
 import io.swarm4j.process.ProcessRuntime;
 import io.swarm4j.process.internal.ProcessExtension;
 import io.swarm4j.process.internal.TaskExtension;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
@@ -164,7 +164,7 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
     }
     if (temporary != null) {
       try {
-        Folders.delete(temporary);
+        LocalFiles.deleteTree(temporary);
       } catch (IOException failure) {
         LOG.warn("the programs' temporary folder {} could not be deleted", temporary, failure);
       }

@@ -1,6 +1,7 @@
 package io.swarm4j.programs.internal;
 
 import io.swarm4j.internal.Folders;
+import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ final class ShortPaths implements AutoCloseable {
 
   private static void delete(Path path) {
     try {
-      Folders.delete(path);
+      LocalFiles.deleteTree(path);
     } catch (IOException failure) {
       LOG.warn("the temporary path {} could not be deleted", path, failure);
     }

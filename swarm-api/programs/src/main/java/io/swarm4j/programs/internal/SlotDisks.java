@@ -8,11 +8,11 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.store.internal.LocalFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -114,7 +114,7 @@ final class SlotDisks {
      * ended.
      */
     void erase() throws IOException {
-      Folders.delete(place);
+      LocalFiles.deleteTree(place);
     }
 
     /**
@@ -229,14 +229,14 @@ final class SlotDisks {
     String name = kept ? last.get(2) : task.task().id().toString();
     Path place = Folders.below(slot, name);
     if (kept && !last.get(1).equals(configuration)) {
-      Folders.delete(place.resolve("files"));
+      LocalFiles.deleteTree(place.resolve("files"));
     }
-    Path fresh = Files.write(slot.resolve("next"), List.of(service, configuration, name), UTF_8);
-    Files.move(fresh, marker, StandardCopyOption.ATOMIC_MOVE);
+    LocalFiles.replace(
+        marker, (service + "\n" + configuration + "\n" + name + "\n").getBytes(UTF_8));
     try (Stream<Path> entries = Files.list(slot)) {
       for (Path other : entries.filter(Files::isDirectory).toList()) {
         if (!other.equals(place) && running.stream().noneMatch(disk -> disk.place.equals(other))) {
-          Folders.delete(other);
+          LocalFiles.deleteTree(other);
         }
       }
     }

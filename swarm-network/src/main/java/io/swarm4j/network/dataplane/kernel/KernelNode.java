@@ -19,6 +19,7 @@ import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -201,8 +201,7 @@ public final class KernelNode {
 
   private void finish(KernelConfig config, long asOf, @Nullable Throwable failure) {
     applying = null;
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    obstacle = cause == null ? "" : String.valueOf(cause.getMessage());
+    obstacle = failure == null ? "" : Failures.message(failure);
     if (failure == null) {
       List<String> before = bridges();
       overlays = config.overlays();

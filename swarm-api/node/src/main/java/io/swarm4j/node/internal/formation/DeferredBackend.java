@@ -112,7 +112,8 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
       ended = true;
       released = List.copyOf(waits);
     }
-    released.forEach(wait -> wait.completeExceptionally(new UnavailableException(Host.CLOSED)));
+    released.forEach(
+        wait -> wait.completeExceptionally(new UnavailableException(StateAccess.CLOSED)));
   }
 
   private <T> CompletionStage<T> withHost(Function<Host, CompletionStage<T>> call) {
@@ -126,7 +127,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
       return CompletableFuture.completedFuture(host);
     }
     if (ended) {
-      return CompletableFuture.failedFuture(new UnavailableException(Host.CLOSED));
+      return CompletableFuture.failedFuture(new UnavailableException(StateAccess.CLOSED));
     }
     CompletableFuture<Host> wait = new CompletableFuture<>();
     waits.add(wait);
