@@ -326,7 +326,15 @@ final class ClusterRun implements AutoCloseable {
       case NOTHING -> {}
       case DRAIN ->
           order(nextMember(member), "availability " + MemberCluster.name(member) + " ACTIVE");
-      case REMOVAL, RESTORE -> {
+      case REMOVAL -> {
+        discard(member);
+        cluster.restart(member);
+      }
+      case RESTORE -> {
+        // The struck member may have joined the restored cluster before the third member did.
+        // Erasing its disk would then take one of only two votes, and the quorum would be lost.
+        cluster.awaitHealth(member % MemberCluster.MEMBERS + 1);
+        cluster.awaitHealth((member + 1) % MemberCluster.MEMBERS + 1);
         discard(member);
         cluster.restart(member);
       }

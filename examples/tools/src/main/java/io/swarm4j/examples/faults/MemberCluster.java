@@ -342,8 +342,7 @@ public final class MemberCluster implements AutoCloseable {
    */
   public void awaitShares() throws InterruptedException {
     for (int number = 1; number <= MEMBERS; number++) {
-      ManagerProcess member = process(number);
-      await("the health of " + name(number), () -> member.ask("troubles").strip().equals("OK"));
+      awaitHealth(number);
     }
     Instant since = period == 0 ? Instant.MIN : Instant.now();
     await("a worker for each part", () -> resource.allHeld(holder -> holder.last().isAfter(since)));
@@ -352,6 +351,17 @@ public final class MemberCluster implements AutoCloseable {
         () ->
             IntStream.rangeClosed(1, MEMBERS)
                 .allMatch(each -> heldBy(each).size() >= MemberProgram.SHARDS / MEMBERS));
+  }
+
+  /** Waits until a member reports no troubles. After a timeout, the error lists its troubles. */
+  void awaitHealth(int number) throws InterruptedException {
+    ManagerProcess member = process(number);
+    try {
+      await("the health of " + name(number), () -> member.ask("troubles").strip().equals("OK"));
+    } catch (IllegalStateException stuck) {
+      throw new IllegalStateException(
+          stuck.getMessage() + "; its troubles are: " + member.ask("troubles"), stuck);
+    }
   }
 
   void await(String what, BooleanSupplier condition) throws InterruptedException {
