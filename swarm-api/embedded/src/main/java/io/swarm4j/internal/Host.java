@@ -21,12 +21,12 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.OpenOperations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,7 +65,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   private final NodeAccess nodes;
   private final NetworkAccess network;
   private final Map<String, List<String>> stackWarnings = new ConcurrentHashMap<>();
-  private final Set<Supplier<CompletionStage<?>>> beforeClose = ConcurrentHashMap.newKeySet();
+  private final OpenOperations<Supplier<CompletionStage<?>>> beforeClose = new OpenOperations<>();
   private final Host whole;
   private final String scope;
   private final @Nullable ScopeId scopeId;
@@ -416,7 +416,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   @Override
   public void withdrawCalls() {
     CompletableFuture<?>[] withdrawals =
-        List.copyOf(beforeClose).stream()
+        beforeClose.snapshot().stream()
             .map(step -> step.get().toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     if (withdrawals.length > 0) {
