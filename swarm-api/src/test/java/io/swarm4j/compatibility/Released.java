@@ -20,10 +20,15 @@ import java.util.zip.ZipInputStream;
  * @param version the version number, which is also the name of the resource directory
  */
 record Released(String version) {
-  static final Released LATEST = new Released("0.4.0");
+  static final Released LATEST = new Released("0.5.0");
 
   static List<Released> all() {
-    return List.of(new Released("0.1.0"), new Released("0.2.0"), new Released("0.3.0"), LATEST);
+    return List.of(
+        new Released("0.1.0"),
+        new Released("0.2.0"),
+        new Released("0.3.0"),
+        new Released("0.4.0"),
+        LATEST);
   }
 
   /** Returns the releases that had no scopes, volumes or records yet. */
@@ -41,6 +46,10 @@ record Released(String version) {
 
   static List<Released> sinceLevel4() {
     return all().subList(3, all().size());
+  }
+
+  static List<Released> sinceLevel5() {
+    return all().subList(4, all().size());
   }
 
   InputStream open(String name) {

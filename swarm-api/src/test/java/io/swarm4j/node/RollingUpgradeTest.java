@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Upgrades the nodes of a released version to this build, one by one, while the swarm is in use. No
@@ -179,9 +179,17 @@ class RollingUpgradeTest {
     }
   }
 
+  /**
+   * Returns the releases to upgrade from. The default is the newest and the oldest release, so that
+   * the test does not take longer with each release.
+   */
+  static List<String> releases() {
+    return List.of(System.getProperty("swarm4j.upgrade.from", "0.5.0,0.1.0").split(","));
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"0.4.0", "0.3.0", "0.2.0", "0.1.0"})
-  void nothingIsLostOnTheWayToTodayAndBack(String version) throws Exception {
+  @MethodSource("releases")
+  void upgradeAndDowngradeLoseNoConfirmedWrite(String version) throws Exception {
     assemble(version);
     Thread writer = new Thread(this::write, "writer");
     writer.setDaemon(true);
