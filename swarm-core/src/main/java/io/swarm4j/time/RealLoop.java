@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.PriorityQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -28,12 +29,12 @@ final class RealLoop implements Loop {
   private int cancelledSinceSweep;
   private boolean closed;
 
-  private RealLoop(ThreadGroup group, String name) {
-    this.thread = RealTime.daemon(group, this::run, name);
+  private RealLoop(ThreadFactory threads) {
+    this.thread = threads.newThread(this::run);
   }
 
-  static RealLoop start(ThreadGroup group, String name) {
-    RealLoop loop = new RealLoop(group, name);
+  static RealLoop start(ThreadFactory threads) {
+    RealLoop loop = new RealLoop(threads);
     loop.thread.start();
     return loop;
   }

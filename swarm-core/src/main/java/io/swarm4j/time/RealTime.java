@@ -1,5 +1,6 @@
 package io.swarm4j.time;
 
+import io.swarm4j.time.internal.RealThread;
 import java.time.Instant;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,7 +33,7 @@ public final class RealTime implements Time {
 
   @Override
   public Loop newLoop(String name) {
-    return RealLoop.start(threadGroup, name);
+    return RealLoop.start(task -> new RealThread(this, threadGroup, task, name));
   }
 
   @Override
@@ -48,12 +49,6 @@ public final class RealTime implements Time {
   @Override
   public ThreadFactory newThreads(String name, ThreadGroup group) {
     AtomicInteger count = new AtomicInteger();
-    return task -> daemon(group, task, name + "-" + count.incrementAndGet());
-  }
-
-  static Thread daemon(ThreadGroup group, Runnable task, String name) {
-    Thread thread = new Thread(group, task, name);
-    thread.setDaemon(true);
-    return thread;
+    return task -> new RealThread(this, group, task, name + "-" + count.incrementAndGet());
   }
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.time;
 
+import io.swarm4j.time.internal.RealThread;
 import java.time.Instant;
 import java.util.concurrent.ThreadFactory;
 
@@ -57,6 +58,6 @@ public interface Time {
    */
   default ThreadFactory newThreads(String name, ThreadGroup group) {
     ThreadFactory named = newThreads(name);
-    return task -> RealTime.daemon(group, task, named.newThread(task).getName());
+    return task -> new RealThread(this, group, task, named.newThread(task).getName());
   }
 }

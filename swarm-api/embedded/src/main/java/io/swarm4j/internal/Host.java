@@ -389,12 +389,19 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     }
   }
 
+  /**
+   * Returns the limit for the grace periods of tasks in a range in which no timer overflows. A
+   * century is as good as no limit.
+   */
+  public static Duration boundedCloseLimit(Duration limit) {
+    Duration century = Duration.ofDays(36_500);
+    return limit.isNegative() ? Duration.ZERO : limit.compareTo(century) > 0 ? century : limit;
+  }
+
   /** Fails all pending waits and stops the threads that this API backend owns. */
   @Override
   public void release() {
-    chain.close();
-    watches.close();
-    Closeables.quietly(taskAccess);
+    Closeables.runAll(chain::close, watches::close, () -> Closeables.quietly(taskAccess));
   }
 
   /**

@@ -148,17 +148,22 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     ClusterSecret secret = new ClusterSecret(secrets);
     Time time = settings.time();
     String name = "swarm-" + settings.hostname() + "-cluster";
-    connections = resources.own(new GrpcEventLoops(name + "-net", time));
-    Loop loop = resources.own(time.newLoop(name));
-    work = resources.own(new BlockingWork(time, name + "-work", loop));
-    client = resources.own(new MeetClient(secret, temporaryCredentials, connections));
-    service = new MeetService(secret, time, this::reply);
-    formation = new Formation(loop, this, Objects.toString(requiredClusterId, ""));
-    backend = new DeferredBackend(loop, new Waiting(time), this::notReadyError);
-    AuditTrail audit = new AuditTrail(time.now());
-    host =
-        resources.own(
-            new Host(MemberNode.engineOptions(settings, audit), loop, backend, backend, backend));
+    try {
+      connections = resources.own(new GrpcEventLoops(name + "-net", time));
+      Loop loop = resources.own(time.newLoop(name));
+      work = resources.own(new BlockingWork(time, name + "-work", loop));
+      client = resources.own(new MeetClient(secret, temporaryCredentials, connections));
+      service = new MeetService(secret, time, this::reply);
+      formation = new Formation(loop, this, Objects.toString(requiredClusterId, ""));
+      backend = new DeferredBackend(loop, new Waiting(time), this::notReadyError);
+      AuditTrail audit = new AuditTrail(time.now());
+      host =
+          resources.own(
+              new Host(MemberNode.engineOptions(settings, audit), loop, backend, backend, backend));
+    } catch (Throwable failed) {
+      Closeables.undoAfter(failed, resources::close);
+      throw failed;
+    }
   }
 
   /**
@@ -555,14 +560,12 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   /** Stops cluster formation from starting any further step. Called before the node is closed. */
   void stop() {
     closing = true;
-    backend.end();
-    stopListening();
+    Closeables.runAll(backend::end, this::stopListening);
   }
 
   /** Releases the member's threads and connections. Called after the node has been closed. */
   @Override
   public void close() {
-    stop();
-    resources.close();
+    Closeables.runAll(this::stop, resources::close);
   }
 }

@@ -207,8 +207,8 @@ public final class SwarmNode implements AutoCloseable {
       work.run();
       fresh.start();
       transition.attach(fresh);
-    } catch (RuntimeException failed) {
-      Closeables.quietly(fresh);
+    } catch (Throwable failed) {
+      Closeables.undoAfter(failed, fresh::close);
       throw failed;
     }
   }
@@ -394,12 +394,8 @@ public final class SwarmNode implements AutoCloseable {
       MemberNode fresh = parts.get();
       begin(transition, fresh, () -> work.accept(fresh));
       return fresh;
-    } catch (RuntimeException failed) {
-      try {
-        directory.clear();
-      } catch (RuntimeException kept) {
-        failed.addSuppressed(kept);
-      }
+    } catch (Throwable failed) {
+      Closeables.undoAfter(failed, directory::clear);
       throw failed;
     }
   }
@@ -532,8 +528,8 @@ public final class SwarmNode implements AutoCloseable {
                   fresh.manage(ManagerGroup.enter(chosen, own, directory, joined.group())));
             }
           });
-    } catch (RuntimeException failed) {
-      Joining.withdraw(chosen, joined);
+    } catch (Throwable failed) {
+      Closeables.undoAfter(failed, () -> Joining.withdraw(chosen, joined));
       throw failed;
     }
   }
@@ -790,12 +786,7 @@ public final class SwarmNode implements AutoCloseable {
             Operation.UNLOCK,
             transition -> {
               directory.unlock(UnlockKey.parse(key));
-              try {
-                return resume(transition);
-              } catch (RuntimeException failed) {
-                directory.relock();
-                throw failed;
-              }
+              return Closeables.startOrUndo(() -> resume(transition), directory::relock);
             }));
   }
 
@@ -1027,34 +1018,42 @@ public final class SwarmNode implements AutoCloseable {
    * Afterwards, methods that need a swarm throw an {@link UnavailableException} that says that the
    * node is closed.
    *
+   * <p>Every step of closing runs even if an earlier step has failed, and the first failure is
+   * thrown at the end. An exception from the {@code close} method of a runtime is only logged.
+   *
    * @param limit the longest grace period for any task, even if its service specifies a longer one
    * @see io.swarm4j.Swarm#close(Duration)
    * @since 0.2.0
    */
   public void close(Duration limit) {
+    Duration bounded = Host.boundedCloseLimit(limit);
     Uninterruptibly.run(
         time(),
         "swarm-" + hostname() + "-",
-        () -> {
-          ClusterMember cluster = clusterMember;
-          if (cluster != null) {
-            cluster.stop();
-          }
-          lifecycle.close(member -> release(member, limit));
-        });
+        () ->
+            Closeables.runAll(
+                this::stopFormation, () -> lifecycle.close(member -> release(member, bounded))));
+  }
+
+  private void stopFormation() {
+    ClusterMember cluster = clusterMember;
+    if (cluster != null) {
+      cluster.stop();
+    }
   }
 
   private void release(@Nullable MemberNode member, Duration limit) {
     ClusterMember cluster = clusterMember;
-    try {
-      if (member != null) {
-        member.close(limit, cluster == null ? null : cluster.host());
-      }
-    } finally {
-      // The directory is released last, because a step of cluster formation may still write to it.
-      background.close();
-      Closeables.quietly(directory);
-      membership.completeExceptionally(new UnavailableException("this node is closed"));
-    }
+    Closeables.runAll(
+        () -> {
+          if (member != null) {
+            member.close(limit, cluster == null ? null : cluster.host());
+          }
+        },
+        background::close,
+        // The directory is released last, because a step of cluster formation may still write to
+        // it.
+        () -> Closeables.quietly(directory),
+        () -> membership.completeExceptionally(new UnavailableException("this node is closed")));
   }
 }

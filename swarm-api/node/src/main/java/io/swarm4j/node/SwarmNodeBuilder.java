@@ -9,6 +9,7 @@ import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.internal.ArtifactVersions;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.model.Check;
@@ -623,11 +624,10 @@ public final class SwarmNodeBuilder {
             "the addresses of the members; they are required when clusterId is set")
         .orThrow();
     NodeSettings settings = settings();
+    NodeDirectory opened = NodeDirectory.open(directory, unlockKey);
+    List<String> seeds = members == null ? managers : members.entries();
     SwarmNode node =
-        new SwarmNode(
-            settings,
-            NodeDirectory.open(directory, unlockKey),
-            members == null ? managers : members.entries());
+        Closeables.startOrUndo(() -> new SwarmNode(settings, opened, seeds), opened::close);
     try {
       if (members != null) {
         node.form(members, secrets, clusterId, recovered);
@@ -639,8 +639,8 @@ public final class SwarmNodeBuilder {
         node.warmUp();
       }
       return node;
-    } catch (RuntimeException failed) {
-      node.close();
+    } catch (Throwable failed) {
+      Closeables.undoAfter(failed, node::close);
       throw failed;
     }
   }
@@ -741,8 +741,8 @@ public final class SwarmNodeBuilder {
     try {
       node.takeOver();
       return node;
-    } catch (RuntimeException failed) {
-      node.close();
+    } catch (Throwable failed) {
+      Closeables.undoAfter(failed, node::close);
       throw failed;
     }
   }

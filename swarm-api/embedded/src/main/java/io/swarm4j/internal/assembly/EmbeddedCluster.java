@@ -127,41 +127,41 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
 
   private EmbeddedCluster(SwarmOptions options) {
     this.options = options;
-    this.faults =
-        options.faults()
-            ? resources.own(
-                new FaultInjection(
-                    options.name(), options.time(), options.managers(), this::view, new Power()))
-            : null;
-    this.members = new Members(options.managers(), faults);
-    for (RuntimeFactory added : options.addedRuntimes()) {
-      if (added instanceof ProgramImages.Runtimes programs) {
-        resources.own(programs);
+    try {
+      this.faults =
+          options.faults()
+              ? resources.own(
+                  new FaultInjection(
+                      options.name(), options.time(), options.managers(), this::view, new Power()))
+              : null;
+      this.members = new Members(options.managers(), faults);
+      for (RuntimeFactory added : options.addedRuntimes()) {
+        if (added instanceof ProgramImages.Runtimes programs) {
+          resources.own(programs);
+        }
       }
+      this.agentLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-agents"));
+      this.watchLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-watch"));
+      this.network = new EmbeddedNetwork(options, watchLoop, this::view);
+      resources.own(network.lease());
+      this.host = new Host(options, watchLoop, this, this, network);
+      resources.own(host.taskAccess());
+    } catch (Throwable failed) {
+      Closeables.undoAfter(failed, resources::close);
+      throw failed;
     }
-    this.agentLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-agents"));
-    this.watchLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-watch"));
-    this.network = new EmbeddedNetwork(options, watchLoop, this::view);
-    resources.own(network.lease());
-    this.host = new Host(options, watchLoop, this, this, network);
-    resources.own(host.taskAccess());
   }
 
   /** Starts a swarm. If the start fails, all parts that were already started are closed. */
   public static EmbeddedCluster start(SwarmOptions options) {
     ArtifactVersions.check();
     EmbeddedCluster swarm = new EmbeddedCluster(options);
-    try {
-      swarm.open();
-      return swarm;
-    } catch (RuntimeException failed) {
-      try {
-        swarm.host.close();
-      } catch (RuntimeException alsoFailed) {
-        failed.addSuppressed(alsoFailed);
-      }
-      throw failed;
-    }
+    return Closeables.startOrUndo(
+        () -> {
+          swarm.open();
+          return swarm;
+        },
+        swarm.host::close);
   }
 
   /** Returns the backend on which the public API of this swarm is built. */
@@ -554,7 +554,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
 
   @Override
   public void close(Facade facade, Duration limit) {
-    Uninterruptibly.run(options.time(), "swarm-" + options.name() + "-", () -> end(limit));
+    Duration bounded = Host.boundedCloseLimit(limit);
+    Uninterruptibly.run(options.time(), "swarm-" + options.name() + "-", () -> end(bounded));
   }
 
   /**
@@ -566,32 +567,46 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (closed) {
       return;
     }
-    host.withdrawCalls();
-    closed = true;
-    host.chain().close();
-    host.watches().close();
-    if (faults != null) {
-      Closeables.quietly(faults::prepareToClose);
-    }
+    Closeables.runAll(
+        host::withdrawCalls,
+        () -> closed = true,
+        host.chain()::close,
+        host.watches()::close,
+        () -> Closeables.quietly(faults == null ? null : faults::prepareToClose),
+        this::storeUsage,
+        // Deletes the marker file whose presence at the next start would indicate a crash. This
+        // must happen while the managers still hold the lock on the data directory.
+        () -> Closeables.quietly(previousRun),
+        () -> Closeables.quietly(new MemberGroup(options, members.all())),
+        () -> retireAgents(limit),
+        this::closeNodes,
+        resources::close);
+  }
+
+  private void storeUsage() {
     // A swarm has no managers if its start failed because of the data directory.
     if (options.dataDirectory() != null && !members.all().isEmpty()) {
       Closeables.quietly(
           () -> host.waiting().join(new UsageApi(host).checkpoint(), USAGE_CHECKPOINT_TIMEOUT));
     }
-    // Deletes the marker file whose presence at the next start would indicate a crash. This must
-    // happen while the managers still hold the lock on the data directory.
-    Closeables.quietly(previousRun);
-    Closeables.quietly(new MemberGroup(options, members.all()));
+  }
+
+  private void retireAgents(Duration limit) {
     CompletableFuture<?>[] ends =
         localNodes.values().stream()
             .map(node -> node.agent.retire(limit).toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     Closeables.quietly(
         () -> host.waiting().join(CompletableFuture.allOf(ends), limit.plus(KILL_TIMEOUT)));
-    localNodes.values().forEach(node -> Closeables.quietly(node.agent));
+  }
+
+  private void closeNodes() {
+    Stream<Runnable> agents =
+        localNodes.values().stream().map(node -> () -> Closeables.quietly(node.agent));
+    Stream<Runnable> halted = haltedNodes.values().stream().map(node -> node::close);
+    Runnable[] steps = Stream.concat(agents, halted).toArray(Runnable[]::new);
     localNodes.clear();
-    haltedNodes.values().forEach(HaltedNode::close);
-    resources.close();
+    Closeables.runAll(steps);
   }
 
   private record LocalNode(

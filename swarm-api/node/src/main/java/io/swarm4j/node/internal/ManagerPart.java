@@ -159,48 +159,53 @@ public final class ManagerPart implements AutoCloseable {
     this.self = own.credentials().identity().node();
     String name = settings.hostname();
     String thread = "swarm-" + name + "-manager";
-    network = resources.own(newNetwork(dataPlane));
-    List<Reconciler> first =
-        List.of(
-            new ManagerRoster(this::observe),
-            new RoleChanges(group::remove),
-            new FailoverSettings(),
-            new RootChange(this::askToRenew));
-    assembly =
-        resources.own(
-            Components.manager(
-                thread,
-                settings.time(),
-                new SwarmClock(settings.time().newLoop(thread)),
-                group.log(),
-                network,
-                settings.placement(),
-                first));
-    manager = assembly.manager();
-    reads = new ReadBarrier(manager, this::barrier);
-    early = new EarlyCalls(manager, () -> self.equals(group.leader()));
-    peerAuthorization = group.authorizePeersWith(manager);
+    try {
+      network = resources.own(newNetwork(dataPlane));
+      List<Reconciler> first =
+          List.of(
+              new ManagerRoster(this::observe),
+              new RoleChanges(group::remove),
+              new FailoverSettings(),
+              new RootChange(this::askToRenew));
+      assembly =
+          resources.own(
+              Components.manager(
+                  thread,
+                  settings.time(),
+                  new SwarmClock(settings.time().newLoop(thread)),
+                  group.log(),
+                  network,
+                  settings.placement(),
+                  first));
+      manager = assembly.manager();
+      reads = new ReadBarrier(manager, this::barrier);
+      early = new EarlyCalls(manager, () -> self.equals(group.leader()));
+      peerAuthorization = group.authorizePeersWith(manager);
 
-    manager.store().onLeadership(new LeadershipChanges());
+      manager.store().onLeadership(new LeadershipChanges());
 
-    manager.store().onCommit(this::committed);
-    work =
-        resources.own(
-            new BlockingWork(settings.time(), "swarm-" + name + "-authority", manager.loop()));
-    joins =
-        new JoinService(
-            manager,
-            new SwarmAuthority(
-                () -> manager.store().view().cluster().authority(),
-                settings.externalAuthority(),
-                work,
-                settings.time()),
-            group::invitation);
-    networkState = new NetworkStatePublisher(manager.loop(), this::view);
-    sessions = new SessionCalls(manager, networkState, self, incarnation, this::sendInitialState);
-    autolock =
-        new AutolockReconciler(
-            manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
+      manager.store().onCommit(this::committed);
+      work =
+          resources.own(
+              new BlockingWork(settings.time(), "swarm-" + name + "-authority", manager.loop()));
+      joins =
+          new JoinService(
+              manager,
+              new SwarmAuthority(
+                  () -> manager.store().view().cluster().authority(),
+                  settings.externalAuthority(),
+                  work,
+                  settings.time()),
+              group::invitation);
+      networkState = new NetworkStatePublisher(manager.loop(), this::view);
+      sessions = new SessionCalls(manager, networkState, self, incarnation, this::sendInitialState);
+      autolock =
+          new AutolockReconciler(
+              manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
+    } catch (Throwable failed) {
+      Closeables.undoAfter(failed, resources::close);
+      throw failed;
+    }
   }
 
   private ManagerNetwork newNetwork(@Nullable HostDataPlane dataPlane) {
@@ -628,9 +633,8 @@ public final class ManagerPart implements AutoCloseable {
 
   @Override
   public void close() {
-    autolock.finish();
-    resources.close();
-    Closeables.quietly(peerAuthorization);
+    Closeables.runAll(
+        autolock::finish, resources::close, () -> Closeables.quietly(peerAuthorization));
   }
 
   private final class LeadershipChanges implements Store.Leadership {

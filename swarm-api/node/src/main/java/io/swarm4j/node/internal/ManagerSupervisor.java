@@ -148,8 +148,8 @@ final class ManagerSupervisor {
       following = null;
     }
     if (stopped != null) {
-      Closeables.quietly(stopped.host());
-      Closeables.quietly(stopped.part());
+      Closeables.runAll(
+          () -> Closeables.quietly(stopped.host()), () -> Closeables.quietly(stopped.part()));
     }
   }
 
@@ -318,12 +318,13 @@ final class ManagerSupervisor {
   void close() {
     ManagerPart part = manager();
     boolean demoted = part != null && certifiedRole() == NodeRole.WORKER;
-    if (part != null && lifecycle.status().state().isClosingOrClosed()) {
-      part.rejectReads(State.CLOSED.description());
-    }
-    stop();
-    if (demoted) {
-      Closeables.quietly(this::deleteLog);
-    }
+    Closeables.runAll(
+        () -> {
+          if (part != null && lifecycle.status().state().isClosingOrClosed()) {
+            part.rejectReads(State.CLOSED.description());
+          }
+        },
+        this::stop,
+        () -> Closeables.quietly(demoted ? this::deleteLog : null));
   }
 }

@@ -176,71 +176,82 @@ public final class MemberNode implements AutoCloseable {
     String name = "swarm-" + settings.hostname();
     Chance chance = time.newChance();
     audit = new AuditTrail(time.now());
-    connections = resources.own(new GrpcEventLoops(name + "-net", time));
-    roles = resources.own(time.newLoop(name + "-role"));
-    agentLoop = resources.own(time.newLoop(name + "-agent"));
-    watchLoop = resources.own(time.newLoop(name + "-watch"));
-    known =
-        new KnownManagers(
-            memory.managers(),
-            addresses -> directory.update(present -> present.withManagers(addresses)));
-    incarnation = Long.toHexString(chance.nextLong());
-    client = resources.own(new ManagerClient(NodeTls.client(own, time), connections, incarnation));
-    calls = resources.own(new LeaderCalls(client, known, agentLoop, chance));
-    supervisor =
-        new ManagerSupervisor(
-            lifecycle,
-            directory,
-            own,
-            calls,
-            state,
-            new Loops(roles, agentLoop, watchLoop),
-            new Assembly());
-    renewal =
-        resources.own(new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
-    RemoteManagers remote = new RemoteManagers(client, known, chance, this::handle);
-    runtime = newRuntime();
-    if (network != null) {
-      network.begin(own.credentials().identity().node(), state::view, state.feed());
+    // Holds the runtime until the node is complete, from when on the agent closes the runtime.
+    Closeables untilAssembled = new Closeables();
+    try {
+      connections = resources.own(new GrpcEventLoops(name + "-net", time));
+      roles = resources.own(time.newLoop(name + "-role"));
+      agentLoop = resources.own(time.newLoop(name + "-agent"));
+      watchLoop = resources.own(time.newLoop(name + "-watch"));
+      known =
+          new KnownManagers(
+              memory.managers(),
+              addresses -> directory.update(present -> present.withManagers(addresses)));
+      incarnation = Long.toHexString(chance.nextLong());
+      client =
+          resources.own(new ManagerClient(NodeTls.client(own, time), connections, incarnation));
+      calls = resources.own(new LeaderCalls(client, known, agentLoop, chance));
+      supervisor =
+          new ManagerSupervisor(
+              lifecycle,
+              directory,
+              own,
+              calls,
+              state,
+              new Loops(roles, agentLoop, watchLoop),
+              new Assembly());
+      renewal =
+          resources.own(
+              new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
+      RemoteManagers remote = new RemoteManagers(client, known, chance, this::handle);
+      runtime = untilAssembled.own(newRuntime());
+      if (network != null) {
+        network.begin(own.credentials().identity().node(), state::view, state.feed());
+      }
+      dataPlane =
+          network == null ? HostDataPlane.of(settings, own, state, this::managerNetwork) : null;
+      if (dataPlane != null) {
+        resources.own(dataPlane);
+      }
+      agent =
+          new AgentAssembly(identity().node(), address, runtime, this::describe)
+              .agent(
+                  agentLoop,
+                  resources.own(time.newLoop(name + "-lease")),
+                  time.newChance(),
+                  withClockSync(orLocalLeader(remote)),
+                  names());
+      tasks =
+          resources.own(
+              new OwnTasks(agent.node(), address, time, () -> roles.execute(this::forgetSwarm)));
+      agent.tell(tasks);
+      agent.countConnectionsOf(this::takeConnections);
+      NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
+      if (network != null) {
+        plane.add(settings.hostname(), network);
+      }
+      WorkerBackend local =
+          new WorkerBackend(
+              tasks.state(), agent.ownStreams(), Map.of(identity().node(), runtime), peerCheck());
+      worker =
+          resources.own(
+              new WorkerPart(
+                  () -> new Host(engineOptions(), watchLoop, local, local, plane),
+                  agentLoop,
+                  calls));
+      AddressSelection places = Objects.requireNonNull(directory.addressSelection());
+      addresses =
+          new AddressWatch(
+              settings.hostname(),
+              places,
+              roles,
+              HostAddresses::read,
+              HostAddresses::isOwnSource,
+              this::moveTo);
+    } catch (Throwable failed) {
+      Closeables.undoAfter(failed, untilAssembled::close, resources::close);
+      throw failed;
     }
-    dataPlane =
-        network == null ? HostDataPlane.of(settings, own, state, this::managerNetwork) : null;
-    if (dataPlane != null) {
-      resources.own(dataPlane);
-    }
-    agent =
-        new AgentAssembly(identity().node(), address, runtime, this::describe)
-            .agent(
-                agentLoop,
-                resources.own(time.newLoop(name + "-lease")),
-                time.newChance(),
-                withClockSync(orLocalLeader(remote)),
-                names());
-    tasks =
-        resources.own(
-            new OwnTasks(agent.node(), address, time, () -> roles.execute(this::forgetSwarm)));
-    agent.tell(tasks);
-    agent.countConnectionsOf(this::takeConnections);
-    NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
-    if (network != null) {
-      plane.add(settings.hostname(), network);
-    }
-    WorkerBackend local =
-        new WorkerBackend(
-            tasks.state(), agent.ownStreams(), Map.of(identity().node(), runtime), peerCheck());
-    worker =
-        resources.own(
-            new WorkerPart(
-                () -> new Host(engineOptions(), watchLoop, local, local, plane), agentLoop, calls));
-    AddressSelection places = Objects.requireNonNull(directory.addressSelection());
-    addresses =
-        new AddressWatch(
-            settings.hostname(),
-            places,
-            roles,
-            HostAddresses::read,
-            HostAddresses::isOwnSource,
-            this::moveTo);
   }
 
   /** Adds addresses at which to look for a manager when the known managers do not respond. */
@@ -334,22 +345,9 @@ public final class MemberNode implements AutoCloseable {
     };
   }
 
-  /**
-   * Creates the node's runtime. If that fails, for example because the machine does not support the
-   * runtime, the resources that are already open are closed.
-   */
   private Runtime newRuntime() {
-    try {
-      return settings
-          .runtime()
-          .create(
-              new NodeOptions(settings.hostname(), own.credentials().identity().role(), Map.of()),
-              settings.time(),
-              agentLoop);
-    } catch (RuntimeException unfit) {
-      resources.close();
-      throw unfit;
-    }
+    NodeOptions node = new NodeOptions(settings.hostname(), identity().role(), Map.of());
+    return settings.runtime().create(node, settings.time(), agentLoop);
   }
 
   private PeerCheck peerCheck() {
@@ -677,6 +675,10 @@ public final class MemberNode implements AutoCloseable {
    * closes the agent.
    */
   public void endTasks(Duration limit) {
+    Closeables.runAll(() -> awaitEndOfTasks(limit), () -> Closeables.quietly(agent));
+  }
+
+  private void awaitEndOfTasks(Duration limit) {
     Duration most = limit.plus(KILL_TIMEOUT);
     try {
       agent.shutDown(limit).toCompletableFuture().get(most.toMillis(), TimeUnit.MILLISECONDS);
@@ -685,7 +687,6 @@ public final class MemberNode implements AutoCloseable {
     } catch (InterruptedException hurry) {
       Thread.currentThread().interrupt();
     }
-    Closeables.quietly(agent);
   }
 
   /**
@@ -764,15 +765,27 @@ public final class MemberNode implements AutoCloseable {
    */
   public void close(Duration limit, @Nullable Host facade) {
     closed = true;
-    endTasks(limit);
-    Stream.of(facade, supervisor.host()).filter(Objects::nonNull).forEach(Host::withdrawCalls);
+    Closeables.runAll(
+        () -> endTasks(limit),
+        () -> withdrawCalls(facade),
+        () -> withdrawCalls(supervisor.host()),
+        this::handOverLeadership,
+        supervisor::close,
+        resources::close,
+        () -> stopped.complete(null));
+  }
+
+  private static void withdrawCalls(@Nullable Host host) {
+    if (host != null) {
+      host.withdrawCalls();
+    }
+  }
+
+  private void handOverLeadership() {
     ManagerPart part = manager();
     if (part != null) {
       part.handOver();
     }
-    supervisor.close();
-    resources.close();
-    stopped.complete(null);
   }
 
   /** Builds a manager from this node's connections, runtime and data plane. */
@@ -787,18 +800,18 @@ public final class MemberNode implements AutoCloseable {
       ManagerPart part =
           new ManagerPart(
               settings, own, group, incarnation, audit, calls, dataPlane, MemberNode.this::handle);
-      group.askForKeysBy(calls);
-      Store store = part.manager().store();
-      store.onLeadership(new ElectionNotice(store, agent::leaderElected, agent::keepsUsage));
       try {
+        group.askForKeysBy(calls);
+        Store store = part.manager().store();
+        store.onLeadership(new ElectionNotice(store, agent::leaderElected, agent::keepsUsage));
         part.listen(connections, client, known, members);
         part.open();
         directory.update(memory -> memory.withRaft(group.address().toString(), memory.peers()));
         ManagerBackend backend = part.backend(runtime, client, agent::hasSession, peerCheck());
         return new RunningManager(
             part, new Host(engineOptions(), watchLoop, backend, backend, part.network()));
-      } catch (RuntimeException failed) {
-        Closeables.quietly(part);
+      } catch (Throwable failed) {
+        Closeables.undoAfter(failed, part::close);
         throw failed;
       }
     }

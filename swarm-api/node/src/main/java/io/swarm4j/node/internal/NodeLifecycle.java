@@ -238,7 +238,8 @@ public final class NodeLifecycle<M> {
 
   /**
    * Closes the node. The first caller runs {@code release} on its own thread once the running
-   * operation has ended. Every caller returns when the node is closed.
+   * operation has ended. Every caller returns when the node is closed, and the first caller gets
+   * the failure of {@code release}.
    *
    * @param release stops the node's components, which are null if the node is not a member
    */
@@ -247,13 +248,11 @@ public final class NodeLifecycle<M> {
     if (transition == null) {
       return;
     }
-    try {
-      release.accept(transition.member());
-    } finally {
-      Joining.await(transition.end());
-      loop.close();
-      closed.complete(null);
-    }
+    Closeables.runAll(
+        () -> release.accept(transition.member()),
+        () -> Joining.await(transition.end()),
+        loop::close,
+        () -> closed.complete(null));
   }
 
   /** Returns a stage that completes when the operation has begun, or fails if it is rejected. */
