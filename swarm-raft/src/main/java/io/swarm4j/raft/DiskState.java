@@ -8,6 +8,8 @@ import io.swarm4j.raft.internal.ratis.HostGuard;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.View;
+import io.swarm4j.store.file.DirectoryLock;
+import io.swarm4j.store.file.StorageException;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.Seal;
@@ -99,14 +101,20 @@ final class DiskState {
     return firstTerm;
   }
 
+  @SuppressWarnings("try") // The directory's lock only has to be held.
   private void read() throws IOException {
     Path group = GroupFolders.of(directory, member.group());
     if (Files.notExists(group)) {
       throw DamageErrors.missing(group.toString());
     }
-    try (FileChannel lock =
-        FileChannel.open(
-            group.resolve("in_use.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+    // Managers of earlier versions hold only the lock of Ratis. Its file may be opened only under
+    // the directory's lock, because closing it would release a lock that this process holds.
+    try (DirectoryLock unused = lockDirectory();
+        FileChannel lock =
+            FileChannel.open(
+                group.resolve("in_use.lock"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE)) {
       if (lock.tryLock() == null) {
         throw running();
       }
@@ -125,6 +133,16 @@ final class DiskState {
       }
     } catch (OverlappingFileLockException ownProcess) {
       throw running();
+    }
+  }
+
+  private DirectoryLock lockDirectory() throws IOException {
+    try {
+      return DirectoryLock.take(directory);
+    } catch (StorageException inUse) {
+      ConflictException running = running();
+      running.addSuppressed(inUse);
+      throw running;
     }
   }
 

@@ -39,7 +39,8 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
    * Matches the files that may remain if a manager's first start is interrupted. A directory with
    * only these files and an empty Raft group directory still counts as new.
    */
-  private static final Pattern FIRST_START_FILES = Pattern.compile("data-keys.*|member\\.tmp");
+  private static final Pattern FIRST_START_FILES =
+      Pattern.compile("data-keys.*|member\\.tmp|lock(-.*)?");
 
   /** Creates the member file for a new log, at the first feature level. */
   MemberFile(String id, UUID group, List<String> founders) {

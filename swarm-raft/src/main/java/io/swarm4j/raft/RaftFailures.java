@@ -41,10 +41,7 @@ final class RaftFailures {
     }
     // Ratis reports a lock of another process with this exception, too.
     if (rootOf(failed) instanceof OverlappingFileLockException) {
-      return new UnavailableException(
-          options.directory()
-              + " is in use by another swarm; close that swarm, or use another directory",
-          failed);
+      return inUse(options, failed);
     }
     SwarmException damage = DamageErrors.in(options.directory(), failed);
     if (damage != null) {
@@ -58,6 +55,13 @@ final class RaftFailures {
             options.directory(),
             explain(rootOf(failed))),
         failed);
+  }
+
+  static SwarmException inUse(RaftOptions options, Throwable cause) {
+    return new UnavailableException(
+        options.directory()
+            + " is in use by another swarm; close that swarm, or use another directory",
+        cause);
   }
 
   /** Returns the first {@link SwarmException} in the chain of causes, or null if there is none. */

@@ -20,6 +20,8 @@ import io.swarm4j.raft.internal.ratis.RatisDisk;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.Log.Replica;
+import io.swarm4j.store.file.DirectoryLock;
+import io.swarm4j.store.file.StorageException;
 import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Loop;
@@ -116,12 +118,45 @@ final class RaftNode implements AutoCloseable {
    * again.
    */
   synchronized void start() {
+    lockDirectory();
+    try {
+      startServer();
+    } catch (RuntimeException | Error failed) {
+      close();
+      throw failed;
+    }
+  }
+
+  /**
+   * Locks the directory until this member is closed. The lock of Ratis is not enough, because a
+   * refused second server in this process would release it.
+   */
+  private void lockDirectory() {
+    DirectoryLock lock;
+    try {
+      lock = DirectoryLock.take(Files.createDirectories(options.directory()));
+    } catch (StorageException inUse) {
+      throw RaftFailures.inUse(options, inUse);
+    } catch (IOException failed) {
+      throw RaftFailures.ofStart(options, failed);
+    }
+    addCleanup(
+        () -> {
+          try {
+            lock.close();
+          } catch (IOException failed) {
+            LOG.warn("the lock on {} was not released cleanly", options.directory(), failed);
+          }
+        });
+  }
+
+  private void startServer() {
     List<String> founders = prepareDirectory().founders();
     DiskSpace.check(options.directory());
     if (options.transport() instanceof RaftTransport.Tcp tcp) {
       BindCheck.check(tcp.bind());
       TransportInitializer.run();
-      cleanup = MemberResolver.use(options.group().toString(), options.id(), tcp.addresses());
+      addCleanup(MemberResolver.use(options.group().toString(), options.id(), tcp.addresses()));
     }
     RaftProperties properties = RatisSettings.properties(options);
     LeaderWatch watch = new LeaderWatch();
@@ -171,7 +206,6 @@ final class RaftNode implements AutoCloseable {
         addCleanup(commits::close);
       }
     } catch (IOException | RuntimeException failed) {
-      close();
       throw RaftFailures.ofStart(options, failed);
     }
   }
@@ -222,8 +256,11 @@ final class RaftNode implements AutoCloseable {
     Runnable rest = cleanup;
     cleanup =
         () -> {
-          end.run();
-          rest.run();
+          try {
+            end.run();
+          } finally {
+            rest.run();
+          }
         };
   }
 
@@ -574,10 +611,11 @@ final class RaftNode implements AutoCloseable {
     RaftServer open = server;
     server = null;
     if (open != null) {
-      close(open);
+      addCleanup(() -> close(open));
     }
-    cleanup.run();
+    Runnable steps = cleanup;
     cleanup = () -> {};
+    steps.run();
   }
 
   private void close(RaftServer open) {

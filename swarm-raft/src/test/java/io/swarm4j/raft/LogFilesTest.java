@@ -114,7 +114,7 @@ class LogFilesTest {
 
   private List<Path> files() throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
-      return files.filter(file -> !file.endsWith("in_use.lock")).sorted().toList();
+      return files.filter(file -> !file.toString().endsWith("lock")).sorted().toList();
     }
   }
 

@@ -9,17 +9,15 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.process.ProcFs.MarkedProcess;
+import io.swarm4j.store.file.DirectoryLock;
+import io.swarm4j.store.file.StorageException;
 import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.FileErrors;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -45,9 +43,9 @@ final class DataDirectory implements AutoCloseable {
   private final Path root;
   private final String identity;
   private final Path memory;
-  private final FileChannel lock;
+  private final DirectoryLock lock;
 
-  private DataDirectory(Path root, String identity, Path memory, FileChannel lock) {
+  private DataDirectory(Path root, String identity, Path memory, DirectoryLock lock) {
     this.root = root;
     this.identity = identity;
     this.memory = memory;
@@ -62,20 +60,13 @@ final class DataDirectory implements AutoCloseable {
   static DataDirectory open(Path directory) {
     try {
       Path root = Folders.createPrivate(directory.toAbsolutePath()).toRealPath();
-      FileChannel channel =
-          FileChannel.open(
-              root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      DirectoryLock lock = lock(root);
       try {
-        if (!isLocked(channel)) {
-          throw new UnavailableException(
-              root
-                  + " is in use by another process runtime: give each runtime a folder of its own");
-        }
         Folders.createPrivate(root.resolve("tasks"));
         String identity = identity(root);
-        return new DataDirectory(root, identity, memory(root, identity), channel);
+        return new DataDirectory(root, identity, memory(root, identity), lock);
       } catch (IOException | RuntimeException failure) {
-        channel.close();
+        lock.close();
         throw failure;
       }
     } catch (IOException failure) {
@@ -88,12 +79,13 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static boolean isLocked(FileChannel channel) throws IOException {
+  private static DirectoryLock lock(Path root) throws IOException {
     try {
-      FileLock held = channel.tryLock();
-      return held != null;
-    } catch (OverlappingFileLockException byThisJvm) {
-      return false;
+      return DirectoryLock.take(root);
+    } catch (StorageException inUse) {
+      throw new UnavailableException(
+          root + " is in use by another process runtime: give each runtime a folder of its own",
+          inUse);
     }
   }
 

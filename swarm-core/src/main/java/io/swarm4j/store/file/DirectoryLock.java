@@ -6,12 +6,10 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +21,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The operating system lock cannot exclude a second user in the same process. On many systems, a
  * failed second attempt would even release the lock when it closes the file. Each attempt therefore
- * first creates a marker file that is named after the process id and start time. If the marker
- * already exists, the attempt fails without opening the lock file.
+ * first locks a marker file that is named after the process id and start time. The JVM remembers
+ * that lock for all class loaders, so a second attempt fails without opening the lock file. A
+ * marker that was merely left behind or copied has no effect.
  */
 public final class DirectoryLock implements Closeable {
   static final String LOCK = "lock";
   private static final String MARKER_PREFIX = "lock-";
 
+  /**
+   * Keeps one thread from locking a marker that another thread is deleting. The monitor is a class
+   * of the JDK, so that all copies of this class in an application server share it.
+   */
+  private static final Object MARKERS = FileLock.class;
+
   private final Path marker;
+  private final FileChannel markerChannel;
   private final FileChannel channel;
 
-  private DirectoryLock(Path marker, FileChannel channel) {
+  private DirectoryLock(Path marker, FileChannel markerChannel, FileChannel channel) {
     this.marker = marker;
+    this.markerChannel = markerChannel;
     this.channel = channel;
   }
 
@@ -47,36 +54,41 @@ public final class DirectoryLock implements Closeable {
     ProcessHandle self = ProcessHandle.current();
     long started = self.info().startInstant().map(Instant::toEpochMilli).orElse(0L);
     Path marker = directory.resolve(MARKER_PREFIX + self.pid() + "-" + started);
-    try {
-      Files.createFile(marker);
-    } catch (FileAlreadyExistsException inUse) {
-      throw new StorageException(
-          String.format(
-              Locale.ROOT,
-              "%s is in use in this process already; close the swarm or node that uses it, or use"
-                  + " another directory",
-              directory),
-          inUse);
-    }
-    try {
-      return lockAgainstOthers(directory, marker);
-    } catch (IOException | RuntimeException refused) {
-      Files.deleteIfExists(marker);
-      throw refused;
+    synchronized (MARKERS) {
+      FileChannel markerChannel = open(marker);
+      boolean own = false;
+      try {
+        own = tryLock(markerChannel) != null;
+        if (!own) {
+          throw new StorageException(
+              directory
+                  + " is in use in this process already; close the swarm or node that uses it, or"
+                  + " use another directory");
+        }
+        return new DirectoryLock(marker, markerChannel, lockAgainstOthers(directory, marker));
+      } catch (IOException | RuntimeException refused) {
+        markerChannel.close();
+        if (own) {
+          Files.deleteIfExists(marker);
+        }
+        throw refused;
+      }
     }
   }
 
-  private static DirectoryLock lockAgainstOthers(Path directory, Path marker) throws IOException {
-    FileChannel channel =
-        FileChannel.open(
-            directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  private static FileChannel open(Path file) throws IOException {
+    return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  }
+
+  private static FileChannel lockAgainstOthers(Path directory, Path marker) throws IOException {
+    FileChannel channel = open(directory.resolve(LOCK));
     try {
       if (tryLock(channel) == null) {
         throw new StorageException(
             directory + " is in use by another process; stop it, or use another directory");
       }
       deleteOldMarkers(directory, marker);
-      return new DirectoryLock(marker, channel);
+      return channel;
     } catch (IOException | RuntimeException refused) {
       channel.close();
       throw refused;
@@ -86,7 +98,7 @@ public final class DirectoryLock implements Closeable {
   private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
     try {
       return channel.tryLock();
-    } catch (OverlappingFileLockException heldByAnotherClassLoader) {
+    } catch (OverlappingFileLockException heldInThisProcess) {
       return null;
     }
   }
@@ -107,10 +119,15 @@ public final class DirectoryLock implements Closeable {
 
   @Override
   public void close() throws IOException {
-    try {
-      channel.close();
-    } finally {
-      Files.deleteIfExists(marker);
+    synchronized (MARKERS) {
+      if (!markerChannel.isOpen()) {
+        return; // The marker may belong to the next user of the directory by now.
+      }
+      try (markerChannel) {
+        channel.close();
+      } finally {
+        Files.deleteIfExists(marker);
+      }
     }
   }
 }
