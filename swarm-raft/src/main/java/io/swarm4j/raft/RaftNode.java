@@ -134,6 +134,8 @@ final class RaftNode implements AutoCloseable {
   private void lockDirectory() {
     DirectoryLock lock;
     try {
+      // Checks first, so that a foreign directory or that of a newer version is left unchanged.
+      newMember().verify(options.directory());
       lock = DirectoryLock.take(Files.createDirectories(options.directory()));
     } catch (StorageException inUse) {
       throw RaftFailures.inUse(options, inUse);
