@@ -56,7 +56,6 @@ final class EngineConnection implements AutoCloseable {
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
 
   private final EngineAddress address;
-  private final DefaultDockerClientConfig config;
   private final VersionNegotiation versions;
   private final DockerHttpClient http;
   private final DockerClient calls;
@@ -71,7 +70,6 @@ final class EngineConnection implements AutoCloseable {
       DockerHttpClient plain,
       Duration limit) {
     this.address = address;
-    this.config = config;
     this.versions = versions;
     this.http = versions.versioned(plain);
     this.calls = DockerClientImpl.getInstance(config, http);
@@ -124,9 +122,13 @@ final class EngineConnection implements AutoCloseable {
     }
   }
 
+  /**
+   * Configures docker-java from the address alone. The library's default configuration is not used,
+   * because it rejects some configuration files that the docker CLI accepts.
+   */
   private static DefaultDockerClientConfig config(EngineAddress address) {
     DefaultDockerClientConfig.Builder builder =
-        DefaultDockerClientConfig.createDefaultConfigBuilder()
+        new DefaultDockerClientConfig.Builder()
             .withDockerHost(address.uri().toString())
             .withApiVersion(RemoteApiVersion.unknown())
             .withDockerTlsVerify(address.certificates() != null);
@@ -179,11 +181,6 @@ final class EngineConnection implements AutoCloseable {
   /** Returns the API version that is used in request paths, such as {@code v1.41}. */
   String version() {
     return versions.version();
-  }
-
-  /** Returns the registry credentials that the docker CLI has stored on this machine. */
-  StoredLogins storedLogins() {
-    return new StoredLogins(Path.of(config.getDockerConfigPath()));
   }
 
   /**

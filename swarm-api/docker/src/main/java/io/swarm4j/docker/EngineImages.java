@@ -71,7 +71,7 @@ final class EngineImages {
     this.engine = engine;
     this.time = time;
     this.policy = policy;
-    this.logins = new RegistryLogins(credentials, engine.storedLogins());
+    this.logins = new RegistryLogins(credentials, StoredLogins.ofUser());
   }
 
   /**

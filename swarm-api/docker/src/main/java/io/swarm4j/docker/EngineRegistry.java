@@ -47,7 +47,7 @@ public final class EngineRegistry implements ImageResolver, AutoCloseable {
 
   private EngineRegistry(Time time, EngineConnection engine, RegistryCredentials credentials) {
     this.engine = engine;
-    this.logins = new RegistryLogins(credentials, engine.storedLogins());
+    this.logins = new RegistryLogins(credentials, StoredLogins.ofUser());
     this.loop = time.newLoop("swarm-registry");
     this.work = new BlockingWork(time, "swarm-registry-work", loop);
   }

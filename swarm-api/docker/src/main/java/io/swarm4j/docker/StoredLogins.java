@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.api.model.AuthConfig;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -45,40 +47,88 @@ record StoredLogins(Path folder, String helpers) {
   }
 
   /**
+   * Returns a reader for the directory that {@code DOCKER_CONFIG} names, or else for {@code
+   * ~/.docker}. Logs a warning if the configuration there cannot be read.
+   */
+  static StoredLogins ofUser() {
+    String named = System.getProperty("DOCKER_CONFIG", System.getenv("DOCKER_CONFIG"));
+    StoredLogins logins =
+        new StoredLogins(
+            named == null || named.isEmpty()
+                ? Path.of(System.getProperty("user.home"), ".docker")
+                : Path.of(named));
+    logins.problem().ifPresent(LOG::warn);
+    return logins;
+  }
+
+  /** Returns a warning if the configuration file exists but cannot be read. */
+  Optional<String> problem() {
+    try {
+      config();
+      return Optional.empty();
+    } catch (IOException unreadable) {
+      return Optional.of(
+          "The Docker configuration "
+              + file()
+              + " cannot be read ("
+              + reason(unreadable)
+              + "), so images are requested without its logins. Correct or delete the file.");
+    }
+  }
+
+  private Path file() {
+    return folder.resolve("config.json");
+  }
+
+  /** Reads the configuration. As for the docker CLI, a missing or empty file has no settings. */
+  private JsonNode config() throws IOException {
+    try {
+      return JSON.readTree(Files.readAllBytes(file()));
+    } catch (NoSuchFileException absent) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  /** Describes a failure without a parser's message, which could quote the credentials. */
+  private static String reason(Exception failure) {
+    if (failure instanceof JsonProcessingException) {
+      return "it is not valid JSON";
+    }
+    return failure instanceof IOException ? failure.toString() : "a login is not valid Base64";
+  }
+
+  /**
    * Returns the stored credentials for an image's registry, or an empty result if there are none.
    */
   Optional<AuthConfig> find(String image) {
-    Path file = folder.resolve("config.json");
-    if (!Files.isReadable(file)) {
-      return Optional.empty();
-    }
     try {
-      JsonNode config = JSON.readTree(Files.readAllBytes(file));
+      JsonNode config = config();
       String registry = registry(image);
-      String helper = config.path("credHelpers").path(registry).asText();
+      String helper = field(config, "credHelpers").path(registry).asText("");
       if (helper.isEmpty()) {
-        helper = config.path("credsStore").asText();
+        helper = field(config, "credsStore").asText("");
       }
       Optional<AuthConfig> kept =
           helper.isEmpty() ? Optional.empty() : ask(helpers + helper, registry);
-      return kept.isPresent() ? kept : written(config.path("auths"), registry);
-      // The exception is not logged, because its message could quote the credentials.
-    } catch (JsonProcessingException malformed) {
+      return kept.isPresent() ? kept : written(field(config, "auths"), registry);
+    } catch (IOException | IllegalArgumentException unreadable) {
       LOG.warn(
-          "image={} is requested without stored credentials because {} or the output of a"
-              + " credential helper is not valid JSON",
+          "image={} is requested without stored credentials because {} or the output of its"
+              + " credential helper could not be read: {}",
           image,
-          file);
-      return Optional.empty();
-    } catch (IOException unreadable) {
-      LOG.warn(
-          "image={} is requested without stored credentials because {} or its credential helper"
-              + " could not be read: {}",
-          image,
-          file,
-          unreadable.getMessage());
+          file(),
+          reason(unreadable));
       return Optional.empty();
     }
+  }
+
+  /** Returns a field of an object. The case of its name is ignored, as by the docker CLI. */
+  private static JsonNode field(JsonNode object, String name) {
+    return object.properties().stream()
+        .filter(each -> each.getKey().equalsIgnoreCase(name))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(MissingNode.getInstance());
   }
 
   /** Returns the key under which the credentials for an image's registry are stored. */
@@ -94,12 +144,13 @@ record StoredLogins(Path folder, String helpers) {
    * compared by host, because older versions of the docker CLI used URLs as keys.
    */
   private static Optional<AuthConfig> written(JsonNode logins, String registry) {
-    for (Map.Entry<String, JsonNode> entry : logins.properties()) {
-      if (entry.getKey().equals(registry) || host(entry.getKey()).equals(host(registry))) {
-        return login(entry.getValue(), registry);
-      }
-    }
-    return Optional.empty();
+    return login(logins.path(registry), registry)
+        .or(
+            () ->
+                logins.properties().stream()
+                    .filter(entry -> host(entry.getKey()).equals(host(registry)))
+                    .flatMap(entry -> login(entry.getValue(), registry).stream())
+                    .findFirst());
   }
 
   private static String host(String address) {
@@ -108,13 +159,21 @@ record StoredLogins(Path folder, String helpers) {
 
   private static Optional<AuthConfig> login(JsonNode entry, String registry) {
     AuthConfig login = new AuthConfig().withRegistryAddress(registry);
-    String token = entry.path("identitytoken").asText();
+    String token = field(entry, "identitytoken").asText("");
     if (!token.isEmpty()) {
       return Optional.of(login.withIdentityToken(token));
     }
+    String bearer = field(entry, "registrytoken").asText("");
+    if (!bearer.isEmpty()) {
+      return Optional.of(login.withRegistrytoken(bearer));
+    }
     String pair =
-        new String(Base64.getMimeDecoder().decode(entry.path("auth").asText()), UTF_8)
+        new String(Base64.getMimeDecoder().decode(field(entry, "auth").asText("")), UTF_8)
             .replaceFirst("\u0000+$", "");
+    String user = field(entry, "username").asText("");
+    if (pair.isEmpty() && !user.isEmpty()) {
+      pair = user + ":" + field(entry, "password").asText("");
+    }
     int colon = pair.indexOf(':');
     return colon < 0
         ? Optional.empty()

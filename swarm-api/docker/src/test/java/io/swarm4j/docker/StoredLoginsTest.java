@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests reading the registry credentials that the docker CLI has stored. */
 class StoredLoginsTest {
@@ -109,5 +110,52 @@ class StoredLoginsTest {
     assertThat(new StoredLogins(dir).find("r.example/app"))
         .map(AuthConfig::getRegistryAddress)
         .contains("r.example");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        " \n",
+        "null",
+        "{\"auths\": null, \"credsStore\": null, \"credHelpers\": null}",
+        "{\"auths\": {\"r.example\": {\"auth\": \"\"}}}",
+        "{\"auths\": {\"r.example\": {\"auth\": null, \"identitytoken\": null}}}",
+        "{\"currentContext\": \"removed\", \"plugins\": {\"a\": {\"b\": \"c\"}}} trailing"
+      })
+  void aConfigurationWithoutALoginIsAcceptedInSilence(String json) throws IOException {
+    configure(json);
+
+    assertThat(new StoredLogins(dir).problem()).isEmpty();
+    assertThat(find("r.example/app")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{\"Auths\": {\"r.example\": {\"Auth\": \"YTpi\"}}}",
+        "{\"auths\": {\"r.example\": {\"username\": \"a\", \"password\": \"b\"}}}",
+        "{\"auths\": {\"https://r.example\": {}, \"r.example\": {\"auth\": \"YTpi\"}}}"
+      })
+  void everyFormOfALoginThatTheCliReadsIsFound(String json) throws IOException {
+    configure(json);
+
+    assertThat(find("r.example/app")).contains("a b");
+  }
+
+  @Test
+  void anUnreadableConfigurationIsAWarningThatQuotesNoLogin() throws IOException {
+    configure("{\"auths\": hunter2");
+    assertThat(new StoredLogins(dir).problem().orElseThrow())
+        .contains(dir.resolve("config.json").toString(), "not valid JSON")
+        .doesNotContain("hunter2");
+
+    configure("{\"auths\": {\"r.example\": {\"auth\": \"x\"}}}");
+    assertThat(find("r.example/app")).isEmpty();
+
+    Files.delete(dir.resolve("config.json"));
+    Files.createDirectory(dir.resolve("config.json"));
+    assertThat(new StoredLogins(dir).problem()).isPresent();
+    assertThat(find("r.example/app")).isEmpty();
   }
 }
