@@ -40,6 +40,8 @@ public final class Redactor {
   private static final Pattern REPLACED = Pattern.compile("\\(hidden(: [^()]*)?\\)");
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{[^{}]*}}");
   private static final Pattern PROGRAM = Pattern.compile("[^\\s=:@]+");
+  private static final Pattern REGISTRY_ADDRESS =
+      Pattern.compile("(?i)\"serveraddress\"\\s*:\\s*\"[^\"@]*\"");
 
   private static final String CUT = " ... (cut)";
 
@@ -96,7 +98,7 @@ public final class Redactor {
       return;
     }
     if (value instanceof Payload login) {
-      hide(path, login);
+      hideLogin(path, new String(login.bytes(), UTF_8));
       hideDecoded(path, login);
     } else if (value instanceof Record nested) {
       for (RecordComponent field : RecordText.fields(nested)) {
@@ -126,13 +128,21 @@ public final class Redactor {
   }
 
   /**
+   * Hides a registry login except for the address of its registry. That address is a part of the
+   * image's name, and errors need it to say which registry has failed.
+   */
+  private void hideLogin(String name, String json) {
+    hide(name, REGISTRY_ADDRESS.matcher(json).replaceAll(""));
+  }
+
+  /**
    * Hides the Base64-decoded form of a registry login. The docker CLI sends the login encoded, but
    * a registry's error message would quote the decoded content.
    */
   private void hideDecoded(String name, Payload login) {
     String text = new String(login.bytes(), UTF_8).replace('-', '+').replace('_', '/');
     try {
-      hide(name, new String(Base64.getDecoder().decode(text), UTF_8));
+      hideLogin(name, new String(Base64.getDecoder().decode(text), UTF_8));
     } catch (IllegalArgumentException notEncoded) {
       // A login that is not Base64 has no decoded form to hide. The caller has already hidden the
       // login as it was given.

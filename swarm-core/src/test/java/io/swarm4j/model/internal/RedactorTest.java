@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import java.util.List;
@@ -165,5 +166,18 @@ class RedactorTest {
               Check.of("Node").that(false, "address", credential, "a host").faults().get(0).value())
           .doesNotContain(secret);
     }
+  }
+
+  @Test
+  void theAddressOfARegistryStaysVisibleAndItsPasswordDoesNot() {
+    String login =
+        "{\"username\":\"ann\",\"password\":\"correct-horse\",\"serveraddress\":\"registry.test:5001\"}";
+    Redactor redactor =
+        Redactor.ofTaskErrors(
+            ServiceSpec.of("web", "registry.test:5001/app:1").withRegistryLogin(Payload.of(login)));
+    String error = "the registry registry.test:5001 does not answer https://registry.test:5001/v2/";
+
+    assertThat(redactor.redact(error + " for correct-horse"))
+        .isEqualTo(error + " for (hidden: registryLogin)");
   }
 }
