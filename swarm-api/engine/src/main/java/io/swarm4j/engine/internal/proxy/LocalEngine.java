@@ -19,6 +19,7 @@ import io.swarm4j.engine.internal.ApiVersion;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
@@ -380,5 +381,14 @@ public final class LocalEngine implements AutoCloseable {
     client.close();
     loop.close();
     Closeables.quietly(registry);
+  }
+
+  /** Returns the message of an engine's error response, or an empty string if it has none. */
+  public static String message(Response.Whole answer) {
+    try {
+      return Json.object(answer.body()).path("message").asText();
+    } catch (ApiException | InvalidSpecException notJson) {
+      return "";
+    }
   }
 }

@@ -1,7 +1,5 @@
 package io.swarm4j.engine.internal.routes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
@@ -22,11 +20,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The Docker CLI stores credentials only after a successful response, and needs them for {@code
  * --with-registry-auth}. Credentials that cannot be verified are therefore accepted, and the status
- * message says that they were not checked.
+ * message says that they were not checked. That includes an outage of the registry. Any other
+ * failure, such as a rate limit or an unknown certificate authority, fails the login.
  */
 record LoginRoute(Access access) {
   private static final Pattern REFUSED =
       Pattern.compile("(?i)unauthorized|denied|forbidden|incorrect username");
+
+  /** Matches the errors of an engine whose registry is unreachable or reports a server error. */
+  private static final Pattern OUTAGE =
+      Pattern.compile(
+          "(?i)dial tcp|timeout|deadline exceeded|connection re(fused|set)|\\bEOF\\b|status:? 5\\d\\d");
 
   CompletionStage<Response> answer(Call call) {
     TenantRegistries registries = access.registries();
@@ -50,17 +54,25 @@ record LoginRoute(Access access) {
       return CompletableFuture.completedFuture(
           unchecked("managers do not ask that registry for this scope"));
     }
-    return engine.login(Json.bytes(login)).handle((answer, failure) -> verdict(answer));
+    return engine.login(Json.bytes(login)).handle((answer, failure) -> verdict(registry, answer));
   }
 
-  private static Response verdict(Response.@Nullable Whole answer) {
-    if (answer != null && answer.status() == 200) {
+  private static Response verdict(String address, Response.@Nullable Whole answer) {
+    String registry = ("the registry " + address).strip();
+    if (answer == null) {
+      return unchecked(registry + " did not answer the manager");
+    } else if (answer.status() == 200) {
       return answer;
-    } else if (answer != null
-        && (answer.status() == 401 || REFUSED.matcher(new String(answer.body(), UTF_8)).find())) {
-      throw new ApiException(401, "unauthorized: the registry refused this user name or password");
     }
-    return unchecked("the registry did not answer the manager");
+    String said = LocalEngine.message(answer);
+    String quoted = said.isEmpty() ? "" : " (" + said + ")";
+    if (answer.status() == 401 || REFUSED.matcher(said).find()) {
+      throw new ApiException(
+          401, "unauthorized: " + registry + " refused this user name or password" + quoted);
+    } else if (said.isEmpty() || OUTAGE.matcher(said).find()) {
+      return unchecked(registry + " is not available to the manager" + quoted);
+    }
+    throw new ApiException(answer.status(), "the login at " + registry + " failed: " + said);
   }
 
   private static Response unchecked(String why) {
