@@ -12,6 +12,7 @@ module io.swarm4j {
   exports io.swarm4j;
   exports io.swarm4j.compose;
   exports io.swarm4j.internal.admission to
+      io.swarm4j.engine,
       io.swarm4j.node;
   exports io.swarm4j.internal.api to
       io.swarm4j.engine,

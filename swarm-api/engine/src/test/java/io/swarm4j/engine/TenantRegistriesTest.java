@@ -3,10 +3,14 @@ package io.swarm4j.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.swarm4j.Swarm;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeRole;
 import io.swarm4j.model.ServiceSpec;
@@ -34,6 +38,9 @@ class TenantRegistriesTest {
   private TenantFixture fixture;
   private String ann;
 
+  /** The error with which the engine fails every request to the registry, if any. */
+  private volatile String outage = "";
+
   @BeforeEach
   void start() throws IOException {
     engine = HttpServer.create(TenantFixture.ANY_PORT, 0);
@@ -58,7 +65,10 @@ class TenantRegistriesTest {
     String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
     int status = 200;
     String json = "{\"ApiVersion\": \"1.46\"}";
-    if (path.contains("/distribution/")) {
+    if (!outage.isEmpty() && (path.contains("/distribution/") || path.endsWith("/auth"))) {
+      status = 500;
+      json = "{\"message\": \"" + outage + "\"}";
+    } else if (path.contains("/distribution/")) {
       String login = exchange.getRequestHeaders().getFirst("X-Registry-Auth");
       asked.add(login);
       status = LOGIN.equals(login) ? 200 : 401;
@@ -132,6 +142,83 @@ class TenantRegistriesTest {
     assertThat(resolve()).isEqualTo(403);
     assertThat(logIn(ann, "right").json().toString()).contains("not checked");
     assertThat(asked).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "toomanyrequests: too many failed attempts, 500",
+    "login attempt failed with status: 400 Bad Request, 500",
+    "x509: certificate signed by unknown authority, 500",
+    "unauthorized: the account is locked, 401",
+    "login attempt failed with status: 503 Service Unavailable, 200",
+    "dial tcp: connection refused, 200"
+  })
+  void aLoginQuotesTheRegistryAndIsSavedUncheckedOnlyInAnOutage(String error, int status) {
+    outage = error;
+
+    Requests.Answer answer = logIn(ann, "right");
+
+    assertThat(answer.status()).isEqualTo(status);
+    assertThat(answer.json().toString()).contains("registry.test", error);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"dial tcp: connection refused", "toomanyrequests", "unauthorized"})
+  void aDeploymentWhoseLookupFailedKeepsTheDigestAndThePlatforms(String error) {
+    ServiceSpec pinned = createPinned(fixture.acme);
+    outage = error;
+    assertThat(resolve()).isNotEqualTo(200);
+
+    JsonNode answer = updateTo(IMAGE);
+
+    assertThat(fixture.acme.services().get("web").spec().task()).isEqualTo(pinned.task());
+    assertThat(answer.path("Warnings").toString()).contains("keeps the image", IMAGE, error);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no lookup", "lookup of another tenant", "used lookup", "other tag"})
+  void aBareTagReplacesTheDigestUnlessItsOwnLookupHasJustFailed(String how) {
+    createPinned(fixture.acme);
+    outage = "dial tcp: connection refused";
+    String image = how.equals("other tag") ? "registry.test/app:2" : IMAGE;
+    String lookup = "/distribution/" + image + "/json";
+    switch (how) {
+      case "lookup of another tenant" ->
+          fixture.get(fixture.token("bob", "bolt", ScopeRole.DEPLOY), lookup);
+      case "used lookup" -> {
+        fixture.get(ann, lookup);
+        updateTo(image);
+      }
+      case "other tag" -> fixture.get(ann, lookup);
+      default -> {}
+    }
+
+    updateTo(image);
+
+    assertThat(fixture.acme.services().get("web").spec().task().container().image())
+        .isEqualTo(image);
+  }
+
+  private static ServiceSpec createPinned(Swarm scope) {
+    ServiceSpec spec = ServiceSpec.of("web", IMAGE + "@sha256:" + "a".repeat(64)).withReplicas(0);
+    List<Platform> platforms = List.of(new Platform("linux", "amd64"));
+    return scope
+        .services()
+        .create(
+            spec.withTask(
+                spec.task().withPlacement(spec.task().placement().withPlatforms(platforms))))
+        .spec();
+  }
+
+  /** Sends the stored spec back as a client does that has not resolved the image. */
+  private JsonNode updateTo(String image) {
+    JsonNode service = fixture.get(ann, "/services/web").json();
+    ((ObjectNode) service.at("/Spec/TaskTemplate/ContainerSpec")).put("Image", image);
+    ((ObjectNode) service.at("/Spec/TaskTemplate/Placement")).remove("Platforms");
+    String path = "/services/web/update?version=" + service.at("/Version/Index");
+    Requests.Answer answer = fixture.send(ann, "POST", path, service.get("Spec").toString());
+    assertThat(answer.status()).as("%s", answer.json()).isEqualTo(200);
+    return answer.json();
   }
 
   private int resolve() {

@@ -19,6 +19,7 @@ import io.swarm4j.engine.internal.routes.EventHub;
 import io.swarm4j.engine.internal.routes.EventRoutes;
 import io.swarm4j.engine.internal.routes.ExecRoutes;
 import io.swarm4j.engine.internal.routes.ExecSessions;
+import io.swarm4j.engine.internal.routes.FailedLookups;
 import io.swarm4j.engine.internal.routes.ImageRoutes;
 import io.swarm4j.engine.internal.routes.LogRoutes;
 import io.swarm4j.engine.internal.routes.NetworkRoutes;
@@ -94,7 +95,8 @@ public final class Endpoint implements AutoCloseable {
     Routes routes = new Routes(request -> EngineOnly.refusal(request, access));
     new SystemRoutes(access).addTo(routes);
     new SwarmRoutes(access).addTo(routes);
-    new ServiceRoutes(access).addTo(routes);
+    FailedLookups lookups = new FailedLookups(access.seat().time());
+    new ServiceRoutes(access, lookups).addTo(routes);
     new TaskRoutes(access).addTo(routes);
     new NodeRoutes(access).addTo(routes);
     new NetworkRoutes(access).addTo(routes);
@@ -108,7 +110,7 @@ public final class Endpoint implements AutoCloseable {
     new ExecRoutes(access, sessions).addTo(routes);
     VolumeRoutes volumes = new VolumeRoutes(access);
     volumes.addTo(routes);
-    new ImageRoutes(access, volumes).addTo(routes);
+    new ImageRoutes(access, volumes, lookups).addTo(routes);
     new OperatorRoutes(access).addTo(routes);
     new ScopeRoutes(access).addTo(routes);
     new ReleaseRoutes(access).addTo(routes);

@@ -14,6 +14,7 @@ import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.internal.Failures;
 import java.util.List;
@@ -29,10 +30,25 @@ import java.util.concurrent.CompletionStage;
  * pull the image. The lookup then uses the credentials of a service with the same repository, or
  * the node's own credentials.
  */
-record DistributionRoute(Access access) {
+record DistributionRoute(Access access, FailedLookups failures) {
 
   CompletionStage<Response> answer(Call call) {
     String name = call.variable("name");
+    return lookUp(call, name)
+        .whenComplete(
+            (answer, failure) -> {
+              Throwable cause = failure == null ? null : Failures.cause(failure);
+              if (cause instanceof SwarmException) {
+                failures.failed(name, String.valueOf(cause.getMessage()));
+              } else if (answer instanceof Response.Whole whole && whole.status() != 200) {
+                failures.failed(name, LocalEngine.message(whole));
+              } else if (cause == null) {
+                failures.succeeded(name);
+              }
+            });
+  }
+
+  private CompletionStage<Response> lookUp(Call call, String name) {
     String login = call.request().header(RegistryHeader.NAME);
     LocalEngine engine = access.engine();
     if (engine == null) {
@@ -71,10 +87,7 @@ record DistributionRoute(Access access) {
    */
   private static boolean isDenial(Response.Whole answer) {
     return answer.status() < 500
-        || Json.object(answer.body())
-            .path("message")
-            .asText()
-            .matches("(?is).*(unauthorized|denied|basic auth).*");
+        || LocalEngine.message(answer).matches("(?is).*(unauthorized|denied|basic auth).*");
   }
 
   private CompletionStage<Response> withStoredLogins(

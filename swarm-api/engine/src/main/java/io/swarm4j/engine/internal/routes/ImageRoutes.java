@@ -30,8 +30,10 @@ import java.util.concurrent.CompletionStage;
 public final class ImageRoutes {
   private final Access access;
   private final VolumeRoutes volumes;
+  private final DistributionRoute distribution;
 
-  public ImageRoutes(Access access, VolumeRoutes volumes) {
+  public ImageRoutes(Access access, VolumeRoutes volumes, FailedLookups lookups) {
+    this.distribution = new DistributionRoute(access, lookups);
     this.access = access;
     this.volumes = volumes;
   }
@@ -40,8 +42,7 @@ public final class ImageRoutes {
     routes
         .get("/images/json", READ, this::list)
         .get("/images/{name...}/json", READ, this::inspect)
-        .addAsync(
-            "GET", "/distribution/{name...}/json", DEPLOY, new DistributionRoute(access)::answer)
+        .addAsync("GET", "/distribution/{name...}/json", DEPLOY, distribution::answer)
         .addAsync("GET", "/system/df", READ, this::diskUse)
         .addAsync("POST", "/containers/prune", DEPLOY, nothingPruned("ContainersDeleted"))
         .addAsync("POST", "/images/prune", DEPLOY, nothingPruned("ImagesDeleted"))

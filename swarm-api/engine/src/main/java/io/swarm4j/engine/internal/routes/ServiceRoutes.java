@@ -20,6 +20,7 @@ import io.swarm4j.engine.json.ServiceJson;
 import io.swarm4j.engine.json.ServiceSpecJson;
 import io.swarm4j.engine.json.ServiceTexts;
 import io.swarm4j.internal.LabelWarnings;
+import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NotFoundException;
@@ -30,8 +31,11 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Footprint;
 import io.swarm4j.store.internal.HeapShare;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,10 +53,12 @@ public final class ServiceRoutes {
   private static final long MAX_CACHED = HeapShare.of(32, 1 << 20, Long.MAX_VALUE);
 
   private final Access access;
+  private final FailedLookups lookups;
   private final RandomNames names;
   private final ServiceTexts texts = new ServiceTexts();
 
-  public ServiceRoutes(Access access) {
+  public ServiceRoutes(Access access, FailedLookups lookups) {
+    this.lookups = lookups;
     this.access = access;
     this.names = new RandomNames(access.seat().time().newChance());
   }
@@ -173,13 +179,42 @@ public final class ServiceRoutes {
     }
     Payload login = RegistryHeader.of(call, present);
     Fields body = SwapFields.body(call);
-    ServiceSpec spec = ServiceSpecJson.read(body, present.spec(), swarm.view());
+    ServiceSpec sent = ServiceSpecJson.read(body, present.spec(), swarm.view());
     body.end();
+    List<String> notes = new ArrayList<>();
+    ServiceSpec spec = keepingDigest(sent, present.spec(), notes::add);
     return swarm
         .services()
         .asGiven()
         .updateAsync(id, version, with(login, SwapFields.preserveSwap(call, spec, present.spec())))
-        .thenApply(service -> updated(warnings(body, spec)));
+        .thenApply(
+            service ->
+                updated(Stream.concat(notes.stream(), warnings(body, spec).stream()).toList()));
+  }
+
+  /**
+   * Returns the spec with the stored digest and platforms if the client has sent the service's own
+   * tag after it failed to resolve that tag. Otherwise a registry outage would replace all tasks
+   * with tasks whose image no node has under that name.
+   */
+  private ServiceSpec keepingDigest(ServiceSpec sent, ServiceSpec stored, Consumer<String> warn) {
+    String tag = sent.task().container().image();
+    String pinned = stored.task().container().image();
+    String storedTag = pinned.replaceFirst("@.*", "");
+    Optional<String> failure = tag.contains("@") ? Optional.empty() : lookups.take(tag);
+    if (failure.isEmpty()
+        || storedTag.equals(pinned)
+        || !FailedLookups.normalized(storedTag).equals(FailedLookups.normalized(tag))) {
+      return sent;
+    }
+    warn.accept(
+        "service "
+            + stored.name()
+            + " keeps the image "
+            + pinned
+            + ", because its tag could not be resolved: "
+            + failure.get());
+    return ImagePins.NONE.pin(sent.withImage(storedTag), stored);
   }
 
   private static Response updated(List<String> warnings) {
