@@ -28,6 +28,7 @@ class NeededImagesTest {
   private final Map<String, Boolean> checked = new HashMap<>();
   private Object unneeded;
   private Object abandoned;
+  private Object superseded;
   private final Swarm root =
       Swarm.builder()
           .time(time)
@@ -62,6 +63,17 @@ class NeededImagesTest {
   }
 
   @Test
+  void onlyReleasesBeforeThePreviousOneAreSupersededUnlessAnotherServiceHasThem() {
+    List.of("app:1", "app:2", "app:3", "app:4").forEach(image -> deploy(acme, image));
+    acme.services().update("web", spec -> spec.withEnv("CHANGE", "without a release"));
+    acme.services().create(ServiceSpec.of("idle", "app:2").withReplicas(0));
+    settle();
+
+    assertThat(List.of(unneeded, superseded))
+        .containsExactly(Set.of(), Set.of(new ImageUse(id, "app:1")));
+  }
+
+  @Test
   void nodesCheckTheImagesOfNewScopesUnlessThePolicySaysOtherwise() {
     deploy(root, "default");
     deploy(acme, "new-scope");
@@ -91,6 +103,7 @@ class NeededImagesTest {
               } else if (method.getName().equals("releaseImages")) {
                 unneeded = arguments[0];
                 abandoned = arguments[1];
+                superseded = arguments[2];
               } else if (method.getName().equals("create")
                   && arguments[0] instanceof TaskContext task) {
                 String image = task.service().task().container().image();

@@ -300,7 +300,9 @@ final class ManagerConnection {
       volumes.confirm();
       if (heard.answersImages()) {
         runtime.releaseImages(
-            Set.copyOf(heard.unneededImages()), Set.copyOf(heard.abandonedImages()));
+            Set.copyOf(heard.unneededImages()),
+            Set.copyOf(heard.abandonedImages()),
+            Set.copyOf(heard.supersededImages()));
       }
       if (heard.assignments() > expectedSequence) {
         lost(connection, missing(heard.assignments()));

@@ -94,7 +94,7 @@ public interface Runtime extends AutoCloseable {
   /**
    * Returns the scopes and references under which tasks have used the images that this runtime has
    * pulled and may remove. The agent sends the list to the leader, and passes the leader's response
-   * to {@link #releaseImages}.
+   * to {@link #releaseImages(Set, Set, Set)}.
    *
    * <p>This method is called several times a minute, so it must be cheap. The default
    * implementation returns an empty list.
@@ -115,6 +115,23 @@ public interface Runtime extends AutoCloseable {
    * @since 0.5.0
    */
   default void releaseImages(Set<ImageUse> unneeded, Set<ImageUse> abandoned) {}
+
+  /**
+   * Notifies the runtime which entries of {@link #imageUses} the swarm no longer needs, and which
+   * entries it can do without if the disk is full. The agent calls this method, and the default
+   * implementation passes the first two sets to {@link #releaseImages(Set, Set)}. This method must
+   * not block.
+   *
+   * @param unneeded the entries whose image no longer appears in any service spec of their scope
+   * @param abandoned the entries whose scope has been removed
+   * @param superseded the entries whose image appears only in the specs of older releases. It is
+   *     not the image of any service's current or previous release, or of a task that has not ended
+   * @since 0.6.0
+   */
+  default void releaseImages(
+      Set<ImageUse> unneeded, Set<ImageUse> abandoned, Set<ImageUse> superseded) {
+    releaseImages(unneeded, abandoned);
+  }
 
   /**
    * Deletes a named volume with its data; completes normally if there is none. After a failure it

@@ -121,7 +121,8 @@ final class NodeLiveness {
                 .toList(),
             !beat.images().isEmpty(),
             images.unneeded(store.view(), beat.images()),
-            NeededImages.abandoned(store.view(), beat.images())));
+            NeededImages.abandoned(store.view(), beat.images()),
+            images.superseded(store.view(), beat.images())));
     if (!beat.deleted().isEmpty()) {
       write(
           tx ->

@@ -49,6 +49,12 @@ record ClosingRuntime(
   }
 
   @Override
+  public void releaseImages(
+      Set<ImageUse> unneeded, Set<ImageUse> abandoned, Set<ImageUse> superseded) {
+    runtime.releaseImages(unneeded, abandoned, superseded);
+  }
+
+  @Override
   public NodeDescription describe() {
     return completion.apply(runtime.describe());
   }

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,6 +64,7 @@ import org.slf4j.LoggerFactory;
 public final class DockerRuntime implements Runtime {
   private static final Logger LOG = LoggerFactory.getLogger(DockerRuntime.class);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration DISK_CHECK = Duration.ofSeconds(15);
 
   /**
    * The maximum number of concurrent engine calls of each kind. Signals, inspections and removals
@@ -95,6 +97,8 @@ public final class DockerRuntime implements Runtime {
   private final OpenContainers<DockerContainer> containers =
       new OpenContainers<>("the Docker runtime");
 
+  private final AtomicBoolean collecting = new AtomicBoolean();
+
   private volatile boolean recovering;
   private volatile boolean released;
 
@@ -104,10 +108,6 @@ public final class DockerRuntime implements Runtime {
     this.description = new EngineDescription(engine);
     this.time = builder.time;
     this.pulled = new PulledImages(builder.imageRecord);
-    this.collector =
-        builder.imageLimits == null
-            ? null
-            : new ImageCollector(engine, pulled, builder.imageLimits, this::diskPercent);
     this.images =
         new EngineImages(
             engine,
@@ -130,6 +130,16 @@ public final class DockerRuntime implements Runtime {
             description::settings,
             () -> logDriver(rotation),
             builder.socket);
+    this.collector =
+        builder.imageLimits == null
+            ? null
+            : new ImageCollector(
+                engine,
+                images,
+                pulled,
+                builder.imageLimits,
+                new ImageDisk(engine, description),
+                new ImageCollector.TaskContainers(this::knows, onEngine::remove));
     ContainerExits ends =
         new ContainerExits(onEngine, images, () -> description.latest().platform());
     this.loop = builder.time.newLoop("swarm-docker-runtime");
@@ -163,6 +173,9 @@ public final class DockerRuntime implements Runtime {
             Map.copyOf(builder.callbacks),
             () -> released);
     watch.start();
+    if (collector != null) {
+      loop.schedule(DISK_CHECK, this::checkDisk);
+    }
   }
 
   /**
@@ -221,11 +234,22 @@ public final class DockerRuntime implements Runtime {
 
   @Override
   public void releaseImages(Set<ImageUse> unneeded, Set<ImageUse> abandoned) {
+    releaseImages(unneeded, abandoned, Set.of());
+  }
+
+  @Override
+  public void releaseImages(
+      Set<ImageUse> unneeded, Set<ImageUse> abandoned, Set<ImageUse> superseded) {
     ImageCollector present = collector;
-    if (present != null) {
+    if (present != null && collecting.compareAndSet(false, true)) {
       work.call(
               () -> {
-                images.ifIdle(() -> present.collect(unneeded, abandoned, time.now()));
+                try {
+                  present.collect(
+                      new PulledImages.Report(unneeded, abandoned, superseded), time.now());
+                } finally {
+                  collecting.set(false);
+                }
                 return true;
               })
           .exceptionally(
@@ -236,10 +260,12 @@ public final class DockerRuntime implements Runtime {
     }
   }
 
-  private double diskPercent() {
-    return engine.address().isLocal()
-        ? ImageCollector.usedPercent(description.identity().root())
-        : 0;
+  /** Checks the disk of a node without removable images, to which the leader sends no report. */
+  private void checkDisk() {
+    if (pulled.uses().isEmpty()) {
+      releaseImages(Set.of(), Set.of());
+    }
+    loop.schedule(DISK_CHECK, this::checkDisk);
   }
 
   @Override
@@ -249,7 +275,8 @@ public final class DockerRuntime implements Runtime {
                 signals.trouble(),
                 inspections.trouble(),
                 removalCalls.trouble(),
-                startFailures.trouble())
+                startFailures.trouble(),
+                collector == null ? "" : collector.trouble())
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining("; "));
     return description.latest().withStuckRemovals(removals.stuck()).withTrouble(trouble);
@@ -561,8 +588,9 @@ public final class DockerRuntime implements Runtime {
      * used are removed immediately. By default, no image is removed.
      *
      * @param maxAge how long an unused image is kept
-     * @param diskPercent the usage of the engine's disk, in percent, above which unused images are
-     *     removed early, oldest first. Pass 100 to ignore the disk usage
+     * @param diskPercent the usage of the disk with the images, in percent, above which unused
+     *     images are removed early. The images of older releases follow, oldest first, and those of
+     *     each service's current and previous release stay. Pass 100 to ignore the disk usage
      * @return this builder
      * @throws io.swarm4j.model.InvalidSpecException if the age is negative, or the percentage is
      *     not between 1 and 100

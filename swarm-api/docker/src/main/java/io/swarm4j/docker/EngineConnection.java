@@ -24,8 +24,8 @@ import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,8 +78,7 @@ final class EngineConnection implements AutoCloseable {
     // docker-java cannot cancel a request before its response begins. This long timeout eventually
     // ends a pull request that has been abandoned.
     this.pulls =
-        DockerClientImpl.getInstance(
-            config, versions.versioned(http(config, limit.multipliedBy(10))));
+        DockerClientImpl.getInstance(config, versions.versioned(http(config, pullLimit())));
   }
 
   /**
@@ -166,6 +165,11 @@ final class EngineConnection implements AutoCloseable {
     return limit;
   }
 
+  /** Returns the time after which a pull request ends if the engine sends nothing. */
+  Duration pullLimit() {
+    return limit.multipliedBy(10);
+  }
+
   EngineAddress address() {
     return address;
   }
@@ -190,6 +194,21 @@ final class EngineConnection implements AutoCloseable {
    */
   Answer get(String path, Map<String, String> headers) {
     return ask(Request.builder().method(Request.Method.GET).putAllHeaders(headers), path);
+  }
+
+  /**
+   * Sends a GET request whose response is a finite sequence of JSON values. The result is empty if
+   * the engine refuses the request.
+   */
+  List<JsonNode> getSequence(String path) {
+    try (Response response =
+        http.execute(Request.builder().method(Request.Method.GET).path(path).build())) {
+      return response.getStatusCode() == 200
+          ? JSON.readerFor(JsonNode.class).<JsonNode>readValues(response.getBody()).readAll()
+          : List.of();
+    } catch (IOException broken) {
+      throw new UncheckedIOException(broken);
+    }
   }
 
   /**

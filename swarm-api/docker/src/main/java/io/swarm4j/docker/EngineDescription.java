@@ -8,6 +8,7 @@ import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.UnavailableException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +26,7 @@ final class EngineDescription {
   private volatile NodeDescription latest;
   private volatile Identity identity = new Identity("", "");
   private volatile EngineSettings settings = EngineSettings.DEFAULT;
+  private volatile List<Path> imageFolders = List.of();
 
   /**
    * Identifies an engine among the engines of one machine, regardless of the socket through which
@@ -53,6 +55,11 @@ final class EngineDescription {
     return settings;
   }
 
+  /** Returns the folders with the engine's images, as far as this process can see them. */
+  List<Path> imageFolders() {
+    return imageFolders;
+  }
+
   /** Fetches the information from the engine again. This method blocks. */
   void refresh() {
     latest = ask();
@@ -77,6 +84,7 @@ final class EngineDescription {
     }
     identity = new Identity(info.path("ID").asText(""), info.path("DockerRootDir").asText(""));
     settings = EngineSettings.of(info, engine.address());
+    imageFolders = engine.address().isLocal() ? ImageFolders.of(info, Path.of("/")) : List.of();
     return new NodeDescription(
             info.path("Name").asText(""),
             new Platform(

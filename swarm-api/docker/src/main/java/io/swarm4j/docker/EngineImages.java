@@ -3,7 +3,6 @@ package io.swarm4j.docker;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.command.PullImageCmd;
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.AuthConfig;
 import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.TaskContext;
@@ -13,12 +12,11 @@ import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.time.Time;
 import java.time.Duration;
-import java.util.HashSet;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -43,7 +41,11 @@ final class EngineImages {
   private static final Pattern TIMED_OUT =
       Pattern.compile("(?i)timeout exceeded|i/o timeout|handshake timeout|deadline exceeded");
 
+  /** How long the removal of an image waits for tasks that are looking up their images. */
+  private static final Duration MAX_LOCK_WAIT = Duration.ofSeconds(2);
+
   private final EngineConnection engine;
+  private final ImageStore store;
   private final Time time;
   private final PullPolicy policy;
   private final RegistryLogins logins;
@@ -51,8 +53,9 @@ final class EngineImages {
   private final PulledImages pulled;
 
   /**
-   * Prevents images from being removed while a task looks up or pulls its image. Tasks take the
-   * read lock, and the removal of images takes the write lock.
+   * Prevents an image from being removed while a task looks up or records its image. Tasks take the
+   * read lock, and the removal of an image takes the write lock. A task releases the lock while it
+   * waits for a registry, so that a hanging registry does not stop the removal of other images.
    */
   private final ReadWriteLock preparing = new ReentrantReadWriteLock();
 
@@ -69,6 +72,7 @@ final class EngineImages {
     this.node = node;
     this.watch = new PullWatch(time, engine.answerLimit());
     this.engine = engine;
+    this.store = new ImageStore(engine);
     this.time = time;
     this.policy = policy;
     this.logins = new RegistryLogins(credentials, StoredLogins.ofUser());
@@ -87,12 +91,12 @@ final class EngineImages {
       throws InterruptedException {
     preparing.readLock().lockInterruptibly();
     try {
-      for (PulledImages.Pull interrupted : pulled.interrupted()) {
-        finishWithoutProof(interrupted, null);
+      if (pulled.hasUnsettledPulls()) {
+        review();
       }
       String image = task.service().task().container().image();
       InspectImageResponse found = obtain(task, image, progress, cancel);
-      pulled.used(new ImageUse(task.scope(), image), id(found));
+      pulled.used(new ImageUse(task.scope(), image), id(found), time.now());
       return found;
     } finally {
       preparing.readLock().unlock();
@@ -109,26 +113,28 @@ final class EngineImages {
       return usable.get();
     } else if (policy == PullPolicy.NEVER || isId) {
       throw present.isPresent()
-          ? notPermitted(image)
+          ? notPermitted(image, present.get(), "")
           : failure(
               image,
               "the node does not have the image, and its pull policy is NEVER; load the image"
                   + " on the node, or change the pull policy",
               null);
     }
+    String denial = "";
     try {
-      pullAndRecord(task, image, present, progress, cancel);
+      denial = pullAndRecord(task, image, present, progress, cancel);
     } catch (TaskFailure failed) {
       if (usable.isEmpty()) {
-        throw failed;
+        throw present.isPresent() && pulled.isDoubtful(id(present.get()))
+            ? notPermitted(image, present.get(), detail(failed))
+            : failed;
       }
       LOG.warn(
           "image={} could not be pulled, so the node uses its local copy, which may be outdated:"
               + " {}",
           image,
           failed.getMessage());
-      String refusal = failed.reason() instanceof Reason.Image why ? why.detail() : "";
-      progress.accept(new Reason.Image(image, StaleImages.NOTE + refusal));
+      progress.accept(new Reason.Image(image, StaleImages.NOTE + detail(failed)));
     }
     InspectImageResponse found =
         sought(image)
@@ -140,27 +146,66 @@ final class EngineImages {
                             + " image; the registry may have returned a different one",
                         null));
     if (!permits(task, image, found)) {
-      throw notPermitted(image);
+      throw notPermitted(image, found, denial);
     }
     return found;
   }
 
-  private boolean permits(TaskContext task, String image, InspectImageResponse found) {
-    ScopeId scope = task.scope();
-    return scope == null
-        || !task.checksImage()
-        || pulled.permits(
-            scope, image, id(found), Objects.requireNonNullElse(found.getRepoTags(), List.of()));
+  private static String detail(TaskFailure failed) {
+    return failed.reason() instanceof Reason.Image why ? why.detail() : "";
   }
 
-  private static TaskFailure notPermitted(String image) {
+  private boolean permits(TaskContext task, String image, InspectImageResponse found) {
+    ScopeId scope = task.scope();
+    ImageStore.Image present = ImageStore.Image.of(found);
+    if (scope == null || !task.checksImage() || pulled.permits(scope, image, present)) {
+      return true;
+    }
+    review(); // The operator may just have loaded or tagged the image.
+    return pulled.permits(scope, image, present);
+  }
+
+  /**
+   * Returns the failure of a task that may not run the node's copy of its image.
+   *
+   * @param denial the registry's answer to the scope, or an empty string if it was not asked
+   */
+  private TaskFailure notPermitted(String image, InspectImageResponse found, String denial) {
+    String text =
+        denial.isEmpty()
+            ? "this scope has not pulled it on this node; name it by its registry, and deploy with a login (--with-registry-auth)"
+            : denial + "; this scope may not run the node's copy before a pull of its own succeeds";
     return failure(
         image,
-        "this scope has not pulled it on this node; name it by its registry, and deploy with a login (--with-registry-auth)",
+        pulled.isDoubtful(id(found))
+            ? text + "; if the copy is the operator's, the operator can release it with docker tag"
+            : text,
         null);
   }
 
-  private void pullAndRecord(
+  /**
+   * Updates the record with what the operator has done to images, and with the images that
+   * unsettled pulls may have brought.
+   */
+  void review() {
+    if (pulled.isEmpty()) {
+      return;
+    }
+    Instant now = time.now();
+    // The images are listed first, so that the events explain every image in the list.
+    Optional<List<ImageStore.Image>> present =
+        pulled.hasUnsettledPulls() ? store.images() : Optional.empty();
+    pulled.review(store.events(time.now()));
+    present.ifPresent(images -> pulled.settle(images, now, engine.pullLimit()));
+  }
+
+  /**
+   * Pulls an image and records the result.
+   *
+   * @return the registry's refusal if the pull was answered from the engine's cache and the
+   *     registry denies the scope access, and an empty string otherwise
+   */
+  private String pullAndRecord(
       TaskContext task,
       String image,
       Optional<InspectImageResponse> present,
@@ -168,82 +213,86 @@ final class EngineImages {
       Consumer<AutoCloseable> cancel)
       throws InterruptedException {
     List<AuthConfig> tried = logins.of(image, task.service().registryLogin(), task.scope() == null);
-    Optional<Set<String>> before = ids(engine, "/images/json?all=1", "Id");
+    // The pull overwrites the traces that the operator has left on the image.
+    review();
+    ImageStore.Image former = present.map(ImageStore.Image::of).orElse(null);
+    if (former != null) {
+      pulled.reviewStamp(former);
+    }
     PulledImages.Pull pull =
-        pulled.begin(
-            image,
-            present.map(EngineImages::id).orElse(null),
-            before.orElseGet(() -> present.map(found -> Set.of(id(found))).orElse(Set.of())),
-            before.isPresent());
+        pulled.begin(image, task.scope(), !tried.isEmpty(), former, time.now());
+    Download download = new Download(image, progress, cancel);
     try {
-      pull(image, tried, progress, cancel);
-      String id = sought(image).map(EngineImages::id).orElse(null);
-      // A successful pull by digest does not prove access to the registry if the engine may already
-      // have had the image. The engine then answers from its cache without contacting the registry.
-      boolean mayBeCached = image.contains("@") && (before.isEmpty() || pull.before.contains(id));
-      PulledImages.Proof proof =
-          mayBeCached && !isGrantedByRegistry(image, tried)
-              ? PulledImages.Proof.NONE
-              : tried.isEmpty() ? PulledImages.Proof.PUBLIC : PulledImages.Proof.LOGIN;
-      pulled.finish(pull, id, proof, task.scope());
-    } catch (TaskFailure failed) {
-      finishWithoutProof(pull, task.scope());
-      throw failed;
-    } finally {
-      pulled.ended(pull);
-    }
-  }
-
-  /**
-   * Records the result of a failed or interrupted pull, without granting any scope access to the
-   * image. If the engine rejects the image reference as invalid, the pull is recorded as having
-   * fetched no image. After any other engine error, the pull remains unfinished.
-   */
-  private void finishWithoutProof(PulledImages.Pull pull, @Nullable ScopeId scope) {
-    String id;
-    try {
-      id = find(pull.reference).map(EngineImages::id).orElse(null);
-    } catch (DockerException refused) {
-      if (EngineFailures.isOutage(refused)
-          || !String.valueOf(refused.getMessage()).contains("reference")) {
-        return; // The next task that needs an image retries this step.
+      pulled.listed(pull, store.images().orElse(null));
+      Optional<String> id;
+      String denial;
+      preparing.readLock().unlock();
+      try {
+        id = result(image, download.run(tried));
+        // A successful pull by digest does not prove access to the registry if the engine may
+        // already have had the image. The engine then needs no manifest from the registry.
+        boolean mayBeCached =
+            image.contains("@") && id.isPresent() && pulled.mayBeCached(pull, id.get());
+        denial = mayBeCached ? denial(image, tried) : "";
+      } finally {
+        preparing.readLock().lock();
       }
-      id = null;
+      if (id.isPresent()) {
+        Instant at = store.clock().orElseGet(time::now);
+        review();
+        PulledImages.Proof granted =
+            tried.isEmpty() ? PulledImages.Proof.PUBLIC : PulledImages.Proof.LOGIN;
+        pulled.succeeded(pull, id.get(), denial.isEmpty() ? granted : PulledImages.Proof.NONE, at);
+      }
+      return denial;
+    } finally {
+      pulled.ended(pull, download.mayHaveStored);
     }
-    pulled.finish(pull, id, PulledImages.Proof.NONE, scope);
   }
 
   /**
-   * Checks whether the registry grants access to an image with the first of the given credentials,
-   * or anonymously if there are none. Always returns true for Podman, which has no API for this
-   * check. Podman needs no check, because it fetches the manifest from the registry on every pull.
+   * Returns the id of the image that a successful pull has fetched. The image is identified by the
+   * digest that the engine has reported, because its tag may already point to another image.
    */
-  private boolean isGrantedByRegistry(String image, List<AuthConfig> tried) {
+  private Optional<String> result(String image, Optional<String> digest) {
+    Optional<ImageStore.Image> named = sought(image).map(ImageStore.Image::of);
+    if (digest.isEmpty()) {
+      return named.map(ImageStore.Image::id);
+    }
+    String exact = ImageStore.repository(ImageStore.normalized(image)) + "@" + digest.get();
+    return named
+        .filter(found -> found.names().contains(exact))
+        .map(ImageStore.Image::id)
+        // With the containerd image store, an image without names has the digest as its id.
+        .or(() -> sought(exact).or(() -> sought(digest.get())).map(EngineImages::id));
+  }
+
+  /**
+   * Asks the registry whether it grants access to an image with the first of the given credentials,
+   * or anonymously if there are none. Podman has no API for this check, and needs none, because it
+   * fetches the manifest from the registry on every pull.
+   *
+   * @return the registry's refusal, or an empty string if it grants access
+   */
+  private String denial(String image, List<AuthConfig> tried) {
+    if (engine.isPodman()) {
+      return "";
+    }
     Map<String, String> headers =
         tried.isEmpty()
             ? Map.of()
             : Map.of("X-Registry-Auth", RegistryLogins.encoded(tried.get(0)));
-    return engine.isPodman()
-        || engine.get("/distribution/" + image + "/json", headers).status() == 200;
-  }
-
-  /**
-   * Requests a JSON array from the engine, and returns the image ids in the given field of its
-   * elements. The result is empty if the request does not succeed.
-   */
-  static Optional<Set<String>> ids(EngineConnection engine, String path, String field) {
-    EngineConnection.Answer answer = engine.get(path, Map.of());
-    Set<String> ids = new HashSet<>();
-    answer.json().forEach(entry -> ids.add(withAlgorithm(entry.path(field).asText())));
-    return answer.status() == 200 && answer.json().isArray() ? Optional.of(ids) : Optional.empty();
+    EngineConnection.Answer answer = engine.get("/distribution/" + image + "/json", headers);
+    return answer.status() == 200
+        ? ""
+        : "the request to the registry "
+            + StoredLogins.registry(image)
+            + " failed: "
+            + answer.json().path("message").asText("status " + answer.status());
   }
 
   private static String id(InspectImageResponse image) {
-    return withAlgorithm(String.valueOf(image.getId()));
-  }
-
-  private static String withAlgorithm(String id) {
-    return id.contains(":") ? id : "sha256:" + id;
+    return ImageStore.Image.of(image).id();
   }
 
   /** Checks whether a reference is the id of an image, or the beginning of that id. */
@@ -252,11 +301,11 @@ final class EngineImages {
   }
 
   /**
-   * Runs an action that removes images, and makes tasks wait for it before they look up or pull
-   * their images. The action is skipped if a task is currently looking up or pulling its image.
+   * Runs an action that removes an image, while no task looks up or records its image. The action
+   * is skipped if the engine is so slow that such a moment does not come in time.
    */
-  void ifIdle(Runnable removal) {
-    if (preparing.writeLock().tryLock()) {
+  void exclusively(Runnable removal) throws InterruptedException {
+    if (preparing.writeLock().tryLock(MAX_LOCK_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
       try {
         removal.run();
       } finally {
@@ -275,67 +324,84 @@ final class EngineImages {
 
   /** Inspects an image on the engine. The result is empty if the engine does not have the image. */
   Optional<InspectImageResponse> find(String image) {
-    try {
-      return Optional.of(engine.calls().inspectImageCmd(image).exec());
-    } catch (NotFoundException absent) {
-      return Optional.empty();
-    }
+    return store.find(image);
   }
 
-  /**
-   * Pulls an image, trying the given credentials in order until a pull succeeds. The fallback is
-   * needed because the service's credentials may have expired.
-   */
-  private void pull(
-      String image,
-      List<AuthConfig> tried,
-      Consumer<Reason> progress,
-      Consumer<AutoCloseable> cancel)
-      throws InterruptedException {
-    for (int i = 0; i + 1 < tried.size(); i++) {
-      try {
-        pull(image, tried.get(i), progress, cancel);
-        return;
-      } catch (TaskFailure failed) {
-        if (failed.getCause() instanceof TimeoutException) {
-          throw failed;
+  /** The requests to the engine for one pull. */
+  private final class Download {
+    private final String image;
+    private final Consumer<Reason> progress;
+    private final Consumer<AutoCloseable> cancel;
+    private volatile boolean cancelled;
+
+    /** Whether any request has ended in another way than by the engine's immediate refusal. */
+    private boolean mayHaveStored;
+
+    Download(String image, Consumer<Reason> progress, Consumer<AutoCloseable> cancel) {
+      this.image = image;
+      this.progress = progress;
+      this.cancel = cancel;
+    }
+
+    /**
+     * Pulls the image, trying the given credentials in order until a pull succeeds. The fallback is
+     * needed because the service's credentials may have expired.
+     *
+     * @return the digest of the pulled manifest, if the engine has reported it
+     */
+    Optional<String> run(List<AuthConfig> tried) throws InterruptedException {
+      for (int i = 0; i + 1 < tried.size(); i++) {
+        try {
+          return request(tried.get(i));
+        } catch (TaskFailure failed) {
+          if (cancelled || failed.getCause() instanceof TimeoutException) {
+            throw failed;
+          }
+          LOG.info(
+              "image={} could not be pulled with the service's registry credentials; retrying with"
+                  + " the node's credentials",
+              image);
         }
-        LOG.info(
-            "image={} could not be pulled with the service's registry credentials; retrying with"
-                + " the node's credentials",
-            image);
       }
+      return request(tried.isEmpty() ? null : tried.get(tried.size() - 1));
     }
-    pull(image, tried.isEmpty() ? null : tried.get(tried.size() - 1), progress, cancel);
-  }
 
-  private void pull(
-      String image,
-      @Nullable AuthConfig login,
-      Consumer<Reason> progress,
-      Consumer<AutoCloseable> cancel)
-      throws InterruptedException {
-    progress.accept(new Reason.Image(image, "pulling"));
-    PullProgress pull = new PullProgress(image, time, watch, progress);
-    Optional<Duration> exceeded;
-    try (PullProgress running = command(image, login).exec(pull)) {
-      cancel.accept(running);
-      exceeded = watch.await(running);
-    } catch (RuntimeException failure) {
-      if (EngineFailures.isOutage(failure)) {
-        throw failure;
+    private Optional<String> request(@Nullable AuthConfig login) throws InterruptedException {
+      progress.accept(new Reason.Image(image, "pulling"));
+      PullProgress pull = new PullProgress(image, time, watch, progress);
+      boolean refused = false;
+      try {
+        Optional<Duration> exceeded;
+        try (PullProgress running = command(image, login).exec(pull)) {
+          cancel.accept(
+              () -> {
+                cancelled = true;
+                running.close();
+              });
+          exceeded = watch.await(running);
+        } catch (RuntimeException failure) {
+          if (EngineFailures.isOutage(failure)) {
+            throw failure;
+          }
+          refused = failure instanceof DockerException;
+          String text = EngineFailures.text(failure);
+          throw TIMED_OUT.matcher(text).find()
+              ? silent(image, text)
+              : failure(image, text, failure);
+        }
+        refused = pull.failure().isPresent();
+        if (exceeded.isPresent()) {
+          throw silent(image, "no progress for " + exceeded.get().toSeconds() + " s");
+        } else if (refused) {
+          throw failure(image, pull.failure().orElseThrow(), null);
+        } else if (engine.isPodman() ? cancelled : !pull.hasSucceeded()) {
+          throw failure(image, "the pull ended before the engine had confirmed it", null);
+        }
+        return pull.digest();
+      } finally {
+        mayHaveStored |= !refused || pull.hasBegun();
       }
-      String text = EngineFailures.text(failure);
-      throw TIMED_OUT.matcher(text).find() ? silent(image, text) : failure(image, text, failure);
     }
-    if (exceeded.isPresent()) {
-      throw silent(image, "no progress for " + exceeded.get().toSeconds() + " s");
-    }
-    pull.failure()
-        .ifPresent(
-            text -> {
-              throw failure(image, text, null);
-            });
   }
 
   private TaskFailure silent(String image, String detail) {

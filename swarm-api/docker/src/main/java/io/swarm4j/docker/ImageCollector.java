@@ -1,53 +1,47 @@
 package io.swarm4j.docker;
 
-import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.NotFoundException;
-import io.swarm4j.agent.ImageUse;
-import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
+import io.swarm4j.docker.PulledImages.Spare;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.DoubleSupplier;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Removes the images that a node has pulled and that the swarm no longer needs.
  *
- * <p>An unneeded image is removed when it has been unneeded for the maximum age, when the usage of
- * the engine's disk exceeds the limit, or when all scopes that used it have been removed. The
- * removal is never forced, and happens only after the leader has just reported the image as
- * unneeded.
+ * <p>An image that no spec has is removed after the maximum age, or when all scopes that used it
+ * have been removed. While the disk is fuller than the limit, such images are removed early, and
+ * then the images of older releases. The removal is never forced, and happens only after the leader
+ * has just reported on the image.
  *
  * <p>An image is kept while any container uses it, including stopped containers and the containers
- * of other programs. It is also kept while it has a name that did not come from one of this node's
- * pulls.
+ * of other programs. Only on a full disk do the containers of this node's ended tasks go with their
+ * image. An image is also kept while it has a name that did not come from one of this node's pulls.
  *
- * <p>The methods block. The caller must ensure that no task looks up or pulls its image at the same
- * time.
+ * <p>{@link #collect} blocks, and must not be called by two threads at once.
  */
 final class ImageCollector {
   private static final Logger LOG = LoggerFactory.getLogger(ImageCollector.class);
 
   /**
-   * The minimum time for which an image must be unneeded before it is removed to free disk space.
-   * This protects an image that a new task may just have requested.
+   * The minimum time for which an image must be unneeded or unused before it is removed to free
+   * disk space. This protects an image that a new task may just have requested.
    */
   private static final Duration MIN_AGE = Duration.ofMinutes(2);
 
   /**
-   * The interval at which images that no longer exist on the engine are dropped from {@link
-   * PulledImages}.
+   * The interval of the work that is expensive for the engine. That work drops the images that no
+   * longer exist from {@link PulledImages}, and measures what occupies a full disk.
    */
-  private static final Duration TIDY = Duration.ofMinutes(10);
+  private static final Duration SURVEY = Duration.ofMinutes(10);
 
   /**
    * The thresholds at which unneeded images are removed.
@@ -58,79 +52,143 @@ final class ImageCollector {
    */
   record Limits(Duration maxAge, int diskPercent) {}
 
-  private final EngineConnection engine;
+  /** The disk that holds the engine's images. */
+  interface Disk {
+    /** Returns the used space in percent, or 0 if it cannot be measured. */
+    double usedPercent();
+
+    /** Describes the disk and its content, given a test for the ids of the node's own images. */
+    String describe(Predicate<String> isPulled);
+  }
+
+  /**
+   * The containers of this node's tasks.
+   *
+   * @param owns checks whether a container id belongs to such a task
+   * @param remove removes the container with an id
+   */
+  record TaskContainers(Predicate<String> owns, Consumer<String> remove) {}
+
+  private final ImageStore store;
+  private final EngineImages images;
   private final PulledImages pulled;
   private final Limits limits;
-  private final DoubleSupplier diskPercent;
+  private final Disk disk;
+  private final TaskContainers tasks;
   private Instant nextTidy = Instant.MIN;
+  private Instant nextDescription = Instant.MIN;
+  private volatile String trouble = "";
 
   ImageCollector(
-      EngineConnection engine, PulledImages pulled, Limits limits, DoubleSupplier diskPercent) {
-    this.engine = engine;
+      EngineConnection engine,
+      EngineImages images,
+      PulledImages pulled,
+      Limits limits,
+      Disk disk,
+      TaskContainers tasks) {
+    this.store = new ImageStore(engine);
+    this.images = images;
     this.pulled = pulled;
     this.limits = limits;
-    this.diskPercent = diskPercent;
+    this.disk = disk;
+    this.tasks = tasks;
   }
 
   /**
-   * Returns the used space of the file system that contains a folder, in percent, or 0 if this
-   * process cannot access the folder.
+   * Returns what occupies a disk that is fuller than the limit and on which no image can be
+   * removed, or an empty string. This method does not block.
    */
-  static double usedPercent(String folder) {
-    try {
-      FileStore store = Files.getFileStore(Path.of(folder));
-      long total = store.getTotalSpace();
-      return folder.isEmpty() || total == 0 ? 0 : 100.0 * (total - store.getUsableSpace()) / total;
-    } catch (IOException | InvalidPathException elsewhere) {
-      return 0;
-    }
+  String trouble() {
+    return trouble;
   }
 
-  void collect(Set<ImageUse> unneeded, Set<ImageUse> abandoned, Instant now) {
-    if (!now.isBefore(nextTidy)) {
-      nextTidy = now.plus(TIDY);
-      EngineImages.ids(engine, "/images/json?all=1", "Id")
-          .ifPresent(present -> pulled.forget(id -> !present.contains(id)));
+  void collect(PulledImages.Report report, Instant now) throws InterruptedException {
+    images.review();
+    if (!now.isBefore(nextTidy) && !pulled.isEmpty()) {
+      nextTidy = now.plus(SURVEY);
+      images.exclusively(this::forgetAbsentImages);
     }
-    Set<String> inUse = null;
-    for (PulledImages.Unneeded image : pulled.judge(unneeded, abandoned, now)) {
-      Duration age = Duration.between(image.since(), now);
-      if (image.abandoned()
-          || age.compareTo(limits.maxAge()) >= 0
-          || (age.compareTo(MIN_AGE) >= 0 && diskPercent.getAsDouble() > limits.diskPercent())) {
-        if (inUse == null) {
-          inUse = EngineImages.ids(engine, "/containers/json?all=1", "ImageID").orElse(null);
+    boolean waitsForAge = false;
+    List<ImageStore.Holder> holders = null;
+    for (Spare image : pulled.judge(report, now)) {
+      Instant since = Objects.requireNonNullElse(image.unneededSince(), image.lastUsed());
+      Duration age = Duration.between(since, now);
+      boolean isDue =
+          image.abandoned()
+              || (image.unneededSince() != null && age.compareTo(limits.maxAge()) >= 0);
+      boolean makesRoom = age.compareTo(MIN_AGE) >= 0 && isFull();
+      waitsForAge |= !isDue && age.compareTo(MIN_AGE) < 0;
+      if (isDue || makesRoom) {
+        holders = holders == null ? store.holders().orElse(null) : holders;
+        if (holders == null) {
+          return;
         }
-        if (inUse != null && !inUse.contains(image.id())) {
-          remove(image);
+        List<ImageStore.Holder> own =
+            holders.stream().filter(holder -> holder.image().equals(image.id())).toList();
+        if (own.isEmpty() || (makesRoom && own.stream().allMatch(this::isOfEndedTask))) {
+          images.exclusively(() -> remove(image, own));
         }
       }
     }
+    reportFullDisk(waitsForAge, now);
+  }
+
+  private boolean isFull() {
+    return disk.usedPercent() > limits.diskPercent();
+  }
+
+  private boolean isOfEndedTask(ImageStore.Holder holder) {
+    return holder.hasExited() && tasks.owns().test(holder.container());
+  }
+
+  private void forgetAbsentImages() {
+    store
+        .images()
+        .map(all -> all.stream().map(ImageStore.Image::id).collect(Collectors.toSet()))
+        .ifPresent((Set<String> present) -> pulled.forget(id -> !present.contains(id)));
+  }
+
+  private void reportFullDisk(boolean waitsForAge, Instant now) {
+    if (!isFull()) {
+      trouble = "";
+      nextDescription = Instant.MIN;
+    } else if (!waitsForAge && !now.isBefore(nextDescription)) {
+      nextDescription = now.plus(SURVEY);
+      trouble =
+          "the node can remove no more images, but "
+              + disk.describe(pulled::isRemovable)
+              + "; free space there, or raise the image disk limit of "
+              + limits.diskPercent()
+              + "%";
+      LOG.warn(trouble);
+    }
   }
 
   /**
-   * Removes an image, unless it has a name that did not come from one of this node's pulls. The
-   * names are removed one by one, because the engine requires force to remove an image that has
+   * Removes an image and the given containers, unless the operator has named or touched the image.
+   * The names are removed one by one, because the engine requires force to remove an image that has
    * several names.
    */
-  private void remove(PulledImages.Unneeded image) {
+  private void remove(Spare image, List<ImageStore.Holder> ended) {
     try {
-      InspectImageResponse found = engine.calls().inspectImageCmd(image.id()).exec();
-      List<String> names =
-          Stream.of(found.getRepoTags(), found.getRepoDigests())
-              .filter(Objects::nonNull)
-              .flatMap(List::stream)
-              .filter(name -> !name.startsWith("<none>"))
-              .distinct()
-              .toList();
-      if (!names.stream().allMatch(name -> isFromPull(PulledImages.normalized(name), image))) {
-        return;
+      Optional<ImageStore.Image> found = store.find(image.id()).map(ImageStore.Image::of);
+      if (found.isPresent()) {
+        Set<String> names = found.get().names();
+        if (pulled.reviewStamp(found.get())
+            || !pulled.isStillSpare(image)
+            || !names.stream().allMatch(name -> isFromPull(name, image))) {
+          return;
+        }
+        ended.forEach(holder -> tasks.remove().accept(holder.container()));
+        names.forEach(store::delete);
+        store.delete(image.id());
+        LOG.info(
+            "Image {} is removed, because {}.",
+            image.references(),
+            image.unneededSince() == null
+                ? "the disk is full and only an older release has it"
+                : "no service needs it");
       }
-      names.forEach(this::delete);
-      delete(image.id());
-      LOG.info("Image {} is removed, because no service needs it.", image.references());
-      pulled.forget(image.id()::equals);
-    } catch (NotFoundException gone) {
       pulled.forget(image.id()::equals);
     } catch (DockerException refused) {
       LOG.debug("The engine keeps image {}.", image.references(), refused);
@@ -142,22 +200,11 @@ final class ImageCollector {
    * digest in a repository from which the image was pulled, because pulling a tag also adds a
    * digest.
    */
-  private static boolean isFromPull(String name, PulledImages.Unneeded image) {
+  private static boolean isFromPull(String name, Spare image) {
     return image.references().contains(name)
         || (name.contains("@")
             && image.references().stream()
-                .anyMatch(pull -> repository(pull).equals(repository(name))));
-  }
-
-  private static String repository(String name) {
-    return name.substring(0, name.contains("@") ? name.indexOf('@') : name.lastIndexOf(':'));
-  }
-
-  private void delete(String name) {
-    try {
-      engine.calls().removeImageCmd(name).withNoPrune(true).exec();
-    } catch (NotFoundException gone) {
-      // The engine already deleted this name when another name of the image was removed.
-    }
+                .map(ImageStore::repository)
+                .anyMatch(ImageStore.repository(name)::equals));
   }
 }

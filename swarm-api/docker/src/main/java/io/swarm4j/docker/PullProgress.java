@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class PullProgress extends EngineStream<PullResponseItem> {
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final double MEGABYTE = 1e6;
+  private static final String DIGEST = "Digest: ";
 
   private final String image;
   private final Time time;
@@ -29,6 +31,9 @@ final class PullProgress extends EngineStream<PullResponseItem> {
   private Instant next = Instant.MIN;
   private volatile Instant lastMessageAt;
   private volatile boolean hasLayers;
+  private volatile boolean hasBegun;
+  private volatile boolean hasSucceeded;
+  private volatile @Nullable String digest;
   private volatile @Nullable String failure;
 
   PullProgress(String image, Time time, PullWatch watch, Consumer<Reason> progress) {
@@ -47,6 +52,12 @@ final class PullProgress extends EngineStream<PullResponseItem> {
           item.getErrorDetail() == null ? item.getError() : item.getErrorDetail().getMessage();
       return;
     }
+    hasBegun = true;
+    String status = Objects.requireNonNullElse(item.getStatus(), "");
+    if (status.startsWith(DIGEST)) {
+      digest = status.substring(DIGEST.length());
+    }
+    hasSucceeded |= status.startsWith("Status: ");
     ProgressDetail detail = item.getProgressDetail();
     if (detail != null) {
       hasLayers = true;
@@ -87,6 +98,21 @@ final class PullProgress extends EngineStream<PullResponseItem> {
   /** Returns whether the registry has already listed the image's layers. */
   boolean hasLayers() {
     return hasLayers;
+  }
+
+  /** Returns whether the engine has sent any message other than an error. */
+  boolean hasBegun() {
+    return hasBegun;
+  }
+
+  /** Returns whether Docker's final message of a successful pull has arrived. Podman sends none. */
+  boolean hasSucceeded() {
+    return hasSucceeded;
+  }
+
+  /** Returns the digest of the manifest that was pulled, if the engine has reported it. */
+  Optional<String> digest() {
+    return Optional.ofNullable(digest);
   }
 
   /**

@@ -4,20 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.ImageUse;
-import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
-import io.swarm4j.model.Payload;
 import io.swarm4j.model.ScopeId;
-import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.time.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -39,19 +35,18 @@ class PulledImagesTest {
   private static final ScopeId ACME = new ScopeId(1, 1);
   private static final ScopeId BOLT = new ScopeId(1, 2);
   private static final String PRIVATE = "registry.test/private:1";
-  private static final String DIGEST = "registry.test/private@" + ImageStoreStub.id(9);
+  private static final String DIGEST = "registry.test/private@" + ImageStoreStub.id(1);
   private static final String PUBLIC = "registry.test/open:1";
   private static final String FIRST = ImageStoreStub.id(1);
   private static final String SECOND = ImageStoreStub.id(2);
-  private static final Duration DAY = Duration.ofDays(1);
+  private static final Duration DAY = ImageNode.MAX_AGE;
 
   @TempDir Path folder;
   private ImageStoreStub stub;
   private EngineConnection engine;
-  private PulledImages pulled;
-  private EngineImages images;
+  private ImageNode node;
   private double diskPercent;
-  private Instant now = Instant.EPOCH;
+  private Instant now = Instant.now();
 
   @BeforeEach
   void start() throws IOException {
@@ -96,7 +91,7 @@ class PulledImagesTest {
     run(ACME, PUBLIC, null);
     run(ACME, PRIVATE, ImageStoreStub.PASSWORD);
     stub.load("registry.test/loaded:1", ImageStoreStub.id(3));
-    stub.load("registry.test/tagged:1", FIRST);
+    stub.tag("registry.test/tagged:1", FIRST);
     stub.registry.clear();
 
     assertThat(
@@ -108,22 +103,15 @@ class PulledImagesTest {
   @Test
   void anImageIsPrivateBeforeItsPullIsRecordedAndAfterACrashInThatMoment() {
     List<Boolean> permitted = new CopyOnWriteArrayList<>();
-    CompletableFuture<PulledImages> onDisk = new CompletableFuture<>();
+    CompletableFuture<ImageNode> afterCrash = new CompletableFuture<>();
     stub.afterDownload =
         () -> {
-          permitted.add(pulled.permits(BOLT, PRIVATE, FIRST, List.of(PRIVATE)));
-          onDisk.complete(new PulledImages(folder.resolve("record")));
+          ImageStore.Image image = new ImageStore.Image(FIRST, stub.namesOf(FIRST), Instant.MIN);
+          permitted.add(node.pulled.permits(BOLT, PRIVATE, image));
+          afterCrash.complete(newNode(PullPolicy.MISSING));
         };
     run(ACME, PRIVATE, ImageStoreStub.PASSWORD);
-    pulled = onDisk.join();
-    images =
-        new EngineImages(
-            engine,
-            new RealTime(),
-            PullPolicy.MISSING,
-            image -> Optional.empty(),
-            pulled,
-            () -> "w1");
+    node = afterCrash.join();
 
     assertThat(permitted).containsExactly(false);
     assertThatThrownBy(() -> run(BOLT, PRIVATE, null)).isInstanceOf(TaskFailure.class);
@@ -149,7 +137,7 @@ class PulledImagesTest {
     collectAfter(Duration.ofSeconds(1), use -> true);
 
     assertThat(stub.images).isEmpty();
-    assertThat(pulled.uses()).isEmpty();
+    assertThat(node.pulled.uses()).isEmpty();
   }
 
   @Test
@@ -184,7 +172,7 @@ class PulledImagesTest {
     run(ACME, PUBLIC, null);
     run(BOLT, PUBLIC, null);
 
-    collector().collect(Set.of(), uses(use -> ACME.equals(use.scope())), now);
+    abandon(use -> ACME.equals(use.scope()));
 
     assertThat(stub.images).containsExactly(SECOND);
   }
@@ -195,7 +183,12 @@ class PulledImagesTest {
         "loaded",
         "loaded under another name",
         "loaded without a name",
+        "loaded during the pull",
+        "loaded later",
         "tagged later",
+        "pulled later",
+        "pulled later into the classic store",
+        "pulled while the node was down",
         "container"
       })
   void anImageThatTheOperatorHasOrUsesIsNeverRemoved(String how) {
@@ -203,54 +196,126 @@ class PulledImagesTest {
       case "loaded" -> stub.load(PUBLIC, SECOND);
       case "loaded under another name" -> stub.load("mine:1", SECOND);
       case "loaded without a name" -> stub.images.add(SECOND);
+      case "loaded during the pull" -> stub.beforeDownload = () -> stub.load(PUBLIC, SECOND);
+      case "pulled later into the classic store" -> stub.stampsPulls = false;
       default -> {}
     }
     run(ACME, PUBLIC, null);
     switch (how) {
-      case "tagged later" -> stub.load("mine:1", SECOND);
-      case "container" -> stub.imagesOfContainers.add(SECOND);
+      case "loaded later" -> stub.load(PUBLIC, SECOND);
+      case "tagged later" -> stub.tag("mine:1", SECOND);
+      case "pulled later", "pulled later into the classic store" -> stub.pull(PUBLIC);
+      case "pulled while the node was down" -> {
+        stub.pull(PUBLIC);
+        stub.events.clear();
+        restart(PullPolicy.ALWAYS);
+        run(ACME, PUBLIC, null);
+      }
+      case "container" -> stub.containers.put("plain", SECOND);
       default -> {}
     }
     diskPercent = 99;
 
-    collector().collect(Set.of(), uses(use -> true), now);
+    abandon(use -> true);
     collectAfter(DAY.multipliedBy(2), use -> true);
 
     assertThat(stub.names).containsEntry(PUBLIC, SECOND);
   }
 
-  private void restart(PullPolicy policy) {
-    pulled = new PulledImages(folder.resolve("record"));
-    images =
-        new EngineImages(
-            engine, new RealTime(), policy, image -> Optional.empty(), pulled, () -> "w1");
+  @Test
+  void aHangingPullDoesNotStopTheRemovalOfOtherImages() {
+    run(ACME, PUBLIC, null);
+    stub.beforeDownload = () -> abandon(use -> true);
+
+    run(BOLT, PRIVATE, ImageStoreStub.PASSWORD);
+
+    assertThat(stub.deleted).containsExactly(SECOND);
   }
 
-  private ImageCollector collector() {
-    return new ImageCollector(
-        engine, pulled, new ImageCollector.Limits(DAY, 85), () -> diskPercent);
+  @Test
+  void anAnonymousPullThatIsCutOffDoesNotMakeAPrivateImagePublic() {
+    run(ACME, PRIVATE, ImageStoreStub.PASSWORD);
+    stub.fate = ImageStoreStub.Fate.CUT_EARLY;
+
+    assertThatThrownBy(() -> run(BOLT, PRIVATE, null)).isInstanceOf(TaskFailure.class);
+  }
+
+  @Test
+  void aCachedPullThatTheRegistryDoesNotConfirmQuotesTheRegistry() {
+    run(ACME, DIGEST, ImageStoreStub.PASSWORD);
+
+    assertThatThrownBy(() -> run(BOLT, DIGEST, null))
+        .hasMessageContainingAll("registry registry.test", "unauthorized or unknown");
+  }
+
+  @Test
+  void onlyAFullDiskTakesTheContainersOfEndedTasksWithAnOlderRelease() {
+    run(ACME, PUBLIC, null);
+    stub.containers.put("task1", SECOND);
+    PulledImages.Report older = new PulledImages.Report(Set.of(), Set.of(), uses(use -> true));
+    node.collect(older, now.plus(DAY.multipliedBy(2)));
+    assertThat(stub.images).containsExactly(SECOND);
+
+    diskPercent = 99;
+    node.collect(older, now.plus(DAY.multipliedBy(2)));
+
+    assertThat(stub.images).isEmpty();
+    assertThat(stub.containers).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEntryOfVersion050WithoutProofIsKeptAndStaysPrivateUntilTheOperatorTagsIt(boolean removable)
+      throws IOException {
+    stub.load(PRIVATE, FIRST);
+    stub.pull(PUBLIC);
+    stub.registry.clear();
+    Path record = folder.resolve("record");
+    Files.writeString(
+        record,
+        """
+        {"images": [
+          {"id": "%s", "public": false, "removable": %s, "unneededSince": "", "references": ["%s"],
+           "permittedScopes": [], "uses": [{"scope": "", "image": "a"}]},
+          {"id": "%s", "public": true, "removable": true, "unneededSince": "", "references": ["%s"],
+           "permittedScopes": [], "uses": [{"scope": "", "image": "b"}]}],
+         "pulls": []}
+        """
+            .formatted(FIRST, removable, PRIVATE, SECOND, PUBLIC));
+    Files.setLastModifiedTime(record, FileTime.from(Instant.now()));
+    restart(PullPolicy.ALWAYS);
+
+    abandon(use -> true);
+    assertThat(stub.images).containsExactly(FIRST);
+    assertThatThrownBy(() -> run(BOLT, PRIVATE, null)).hasMessageContaining("docker tag");
+
+    stub.tag(PRIVATE, FIRST);
+    assertThat(run(BOLT, PRIVATE, null)).isEqualTo(FIRST);
+  }
+
+  private void restart(PullPolicy policy) {
+    node = newNode(policy);
+  }
+
+  private ImageNode newNode(PullPolicy policy) {
+    return new ImageNode(
+        engine, folder.resolve("record"), policy, () -> diskPercent, stub.containers::remove);
   }
 
   private Set<ImageUse> uses(Predicate<ImageUse> which) {
-    return pulled.uses().stream().filter(which).collect(Collectors.toSet());
+    return node.pulled.uses().stream().filter(which).collect(Collectors.toSet());
+  }
+
+  private void abandon(Predicate<ImageUse> which) {
+    node.collect(new PulledImages.Report(Set.of(), uses(which), Set.of()), now);
   }
 
   private void collectAfter(Duration time, Predicate<ImageUse> unneeded) {
     now = now.plus(time);
-    collector().collect(uses(unneeded), Set.of(), now);
+    node.collect(new PulledImages.Report(uses(unneeded), Set.of(), Set.of()), now);
   }
 
-  /** Prepares the image of a task, and returns its id. */
   private String run(ScopeId scope, String image, String password) {
-    Payload login = password == null ? null : Payload.of("{\"password\": \"" + password + "\"}");
-    ServiceSpec spec = ServiceSpec.of("web", image).withRegistryLogin(login);
-    TaskContext task =
-        new TaskContext(
-            null, spec, "web.1", Map.of(), "web", List.of(), null, "", scope, scope != null);
-    try {
-      return images.ensure(task, progress -> {}, cancel -> {}).getId();
-    } catch (InterruptedException stop) {
-      throw new IllegalStateException(stop);
-    }
+    return node.run(scope, image, password);
   }
 }

@@ -77,7 +77,7 @@ final class RuntimeOptions {
       defaultValue = "85",
       converter = Readers.Percent.class,
       description =
-          "How full the engine's disk may be before such images are removed earlier (default: ${DEFAULT-VALUE}).")
+          "How full the disk with the images may be before such images, and then those of older releases, are removed early (default: ${DEFAULT-VALUE}).")
   private int imageDiskLimit = 85;
 
   @Option(

@@ -66,10 +66,12 @@ public sealed interface ToNode {
    * @param clock the swarm's current time, or null from leaders of older versions
    * @param deletions the orders to delete volumes that the node has not confirmed yet
    * @param answersImages whether the heartbeat asked which pulled images are still needed, and the
-   *     next two lists contain the answer. It is always false from leaders of older versions
+   *     next three lists contain the answer. It is always false from leaders of older versions
    * @param unneededImages the images from the heartbeat that no longer appear in any service spec
    *     of their scope
    * @param abandonedImages the images from the heartbeat whose scope has been removed
+   * @param supersededImages the images from the heartbeat that only older releases have. The list
+   *     is always empty from leaders of older versions
    */
   record HeartbeatHeard(
       long session,
@@ -83,12 +85,44 @@ public sealed interface ToNode {
       List<String> deletions,
       boolean answersImages,
       List<ImageUse> unneededImages,
-      List<ImageUse> abandonedImages)
+      List<ImageUse> abandonedImages,
+      List<ImageUse> supersededImages)
       implements ToNode {
     public HeartbeatHeard {
       deletions = deletions == null ? List.of() : List.copyOf(deletions);
       unneededImages = unneededImages == null ? List.of() : List.copyOf(unneededImages);
       abandonedImages = abandonedImages == null ? List.of() : List.copyOf(abandonedImages);
+      supersededImages = supersededImages == null ? List.of() : List.copyOf(supersededImages);
+    }
+
+    /** Creates a heartbeat acknowledgement that does not report the images of older releases. */
+    public HeartbeatHeard(
+        long session,
+        Duration next,
+        long assignments,
+        @Nullable Duration failover,
+        @Nullable Duration unconfirmed,
+        @Nullable Instant sent,
+        @Nullable Duration spread,
+        @Nullable Instant clock,
+        List<String> deletions,
+        boolean answersImages,
+        List<ImageUse> unneededImages,
+        List<ImageUse> abandonedImages) {
+      this(
+          session,
+          next,
+          assignments,
+          failover,
+          unconfirmed,
+          sent,
+          spread,
+          clock,
+          deletions,
+          answersImages,
+          unneededImages,
+          abandonedImages,
+          List.of());
     }
 
     /**

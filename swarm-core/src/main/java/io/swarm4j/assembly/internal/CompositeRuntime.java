@@ -143,6 +143,12 @@ public final class CompositeRuntime implements Runtime {
   }
 
   @Override
+  public void releaseImages(
+      Set<ImageUse> unneeded, Set<ImageUse> abandoned, Set<ImageUse> superseded) {
+    runtimes.forEach(runtime -> runtime.releaseImages(unneeded, abandoned, superseded));
+  }
+
+  @Override
   public Volumes volumes() {
     return new Volumes() {
       @Override

@@ -46,6 +46,12 @@ record DescribedRuntime(UnaryOperator<NodeDescription> completion, Runtime runti
   }
 
   @Override
+  public void releaseImages(
+      Set<ImageUse> unneeded, Set<ImageUse> abandoned, Set<ImageUse> superseded) {
+    runtime.releaseImages(unneeded, abandoned, superseded);
+  }
+
+  @Override
   public NodeDescription describe() {
     return completion.apply(runtime.describe());
   }

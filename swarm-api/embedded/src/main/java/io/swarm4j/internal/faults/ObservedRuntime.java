@@ -108,6 +108,12 @@ final class ObservedRuntime implements Runtime {
   }
 
   @Override
+  public void releaseImages(
+      Set<ImageUse> unneeded, Set<ImageUse> abandoned, Set<ImageUse> superseded) {
+    runtime.releaseImages(unneeded, abandoned, superseded);
+  }
+
+  @Override
   public NodeDescription describe() {
     return runtime.describe();
   }
