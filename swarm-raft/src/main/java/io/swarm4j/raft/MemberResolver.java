@@ -107,8 +107,8 @@ final class MemberResolver extends NameResolverProvider {
     }
 
     /**
-     * Returns the member id, which TLS uses as the host name when it verifies the peer's
-     * certificate.
+     * Returns the member id. The caller's trust manager compares it with the peer's certificate,
+     * and the peer compares it with its own id.
      */
     @Override
     public String getServiceAuthority() {

@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.raft.internal.jvm.JvmRpcType;
 import io.swarm4j.raft.internal.jvm.JvmServers;
+import io.swarm4j.raft.internal.ratis.AddresseeCheck;
 import io.swarm4j.raft.internal.ratis.CommitNotifier;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
 import io.swarm4j.store.internal.HeapShare;
@@ -200,7 +201,8 @@ final class RatisSettings {
           (builder, types) -> {
             NettyServerBuilder server = outer.customize(builder, types);
             List.of(interceptors).forEach(server::intercept);
-            return server;
+            // The last interceptor runs first. An authority with a port is an address, not an id.
+            return server.intercept(new AddresseeCheck(options.id(), name -> !name.contains(":")));
           });
     }
     return parameters;

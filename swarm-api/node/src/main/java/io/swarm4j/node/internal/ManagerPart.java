@@ -234,7 +234,8 @@ public final class ManagerPart implements AutoCloseable {
       ManagerClient client,
       KnownManagers known,
       @Nullable MeetService members) {
-    PeerSearch peers = new PeerSearch(client, known, group, this::ownAddresses, this::isLeaderless);
+    PeerSearch peers =
+        new PeerSearch(client, known, group, this::ownAddresses, this::isLeaderless, this::view);
     AdmissionChain chain =
         resources.own(
             new AdmissionChain(MemberNode.engineOptions(settings, audit), network, manager.loop()));
@@ -328,6 +329,11 @@ public final class ManagerPart implements AutoCloseable {
    */
   Optional<String> logTrouble() {
     return manager.store().failure().map(Throwable::getMessage).or(group::trouble);
+  }
+
+  /** Returns a message for each manager at whose address this manager has found another node. */
+  public List<String> misplacedPeers() {
+    return group.misplacedPeers(view());
   }
 
   /** Returns whether this manager is the only member of the Raft group. */

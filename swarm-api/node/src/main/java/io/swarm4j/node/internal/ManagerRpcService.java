@@ -35,6 +35,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.Drained;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromStream;
 import io.swarm4j.node.internal.rpc.NodeProtocol.JoinRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Located;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Question;
 import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
@@ -122,6 +123,8 @@ public record ManagerRpcService(
         .thenCompose(
             node -> {
               learned.accept(caller, request.raft());
+              // Replaces an address that the caller has suggested before it moved again.
+              group.suggest(caller, HostPort.parse(request.raft()));
               return group.add(caller);
             })
         .thenCompose(added -> manager.control().submit(tx -> recordAddresses(tx, caller, request)))
@@ -129,7 +132,7 @@ public record ManagerRpcService(
   }
 
   @Override
-  public CompletionStage<ManageRequest> locate(ManageRequest request) {
+  public CompletionStage<Located> locate(ManageRequest request) {
     NodeId caller = AuthInterceptor.CALLER.get().node();
     return CompletableFuture.completedFuture(peers.handleLocate(caller, request));
   }
@@ -158,7 +161,7 @@ public record ManagerRpcService(
     // old one. Asks the process at the old address whether it is the caller, whose host may have
     // both addresses. If it is another process, the call is rejected as a duplicate.
     return peers
-        .hasLeft(known.address(), request)
+        .hasLeft(caller, known.address(), request)
         .thenAccept(
             left -> {
               if (!left) {

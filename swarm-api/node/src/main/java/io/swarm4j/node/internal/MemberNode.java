@@ -578,6 +578,7 @@ public final class MemberNode implements AutoCloseable {
       part.logTrouble().ifPresent(found::add);
       if (part.leader() == null) {
         found.add("no manager leads the swarm, as far as this manager knows");
+        found.addAll(part.misplacedPeers());
       }
     }
     if (!agent.hasSession()) {

@@ -14,6 +14,7 @@ import io.swarm4j.node.internal.config.NodeDirectory.Memory;
 import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.pki.OwnCredentials;
+import io.swarm4j.node.internal.pki.PeerVerifier;
 import io.swarm4j.node.internal.pki.RaftPeerAuthorizer;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
@@ -86,6 +87,7 @@ public final class ManagerGroup {
   private final RaftLog log;
   private final AddressBook addresses;
   private final RaftPeerAuthorizer authorizer;
+  private final MisplacedPeers misplaced;
   private final Map<String, String> known = new ConcurrentHashMap<>();
   private final Map<String, Suggestion> suggested = new HashMap<>();
   private final Time time;
@@ -105,7 +107,9 @@ public final class ManagerGroup {
       AddressBook addresses,
       HostPort own,
       RaftPeerAuthorizer authorizer,
+      MisplacedPeers misplaced,
       Time time) {
+    this.misplaced = misplaced;
     this.time = time;
     this.authorizer = authorizer;
     this.directory = directory;
@@ -162,7 +166,14 @@ public final class ManagerGroup {
       List<String> founders) {
     HostPort address = address(settings, memory);
     AddressBook addresses = new AddressBook();
-    memory.peers().forEach((id, peer) -> addresses.put(id, HostPort.parse(peer).unresolved()));
+    MisplacedPeers misplaced = new MisplacedPeers(own.credentials().identity().cluster());
+    memory
+        .peers()
+        .forEach(
+            (id, peer) -> {
+              misplaced.expectAt(NodeId.parse(id), peer);
+              addresses.put(id, HostPort.parse(peer).unresolved());
+            });
     addresses.put(id(own), address.unresolved());
     MissingKeys missing = new MissingKeys();
     RaftPeerAuthorizer authorizer = new RaftPeerAuthorizer();
@@ -178,14 +189,16 @@ public final class ManagerGroup {
                     new RaftTransport.Tcp(
                         new InetSocketAddress(settings.listen().host(), address.port()),
                         addresses,
-                        NodeTls.raft(own, settings.time(), authorizer)))
+                        NodeTls.raft(
+                            new PeerVerifier(own, settings.time(), misplaced::answered),
+                            authorizer)))
                 .timing(new RaftTiming(settings.electionTimeout(), usual.firstElectionAfter()))
                 .keys(keys)
                 .missingKeys(missing)
                 .time(settings.time())
                 .build());
     return new ManagerGroup(
-        directory, keys, missing, log, addresses, address, authorizer, settings.time());
+        directory, keys, missing, log, addresses, address, authorizer, misplaced, settings.time());
   }
 
   /**
@@ -393,30 +406,47 @@ public final class ManagerGroup {
     if (other == null || other.address().equals(there) || time.now().isAfter(other.until())) {
       suggested.remove(id);
       if (!there.equals(own) && !id.equals(log.id())) {
-        addresses.put(id, there.unresolved());
+        callAt(manager, there);
       }
     }
     return !address.equals(known.put(id, address));
   }
 
+  private void callAt(NodeId manager, HostPort address) {
+    misplaced.expectAt(manager, address.toString());
+    addresses.put(manager.toString(), address.unresolved());
+  }
+
   /**
    * Temporarily overrides the Raft address of another manager with the address that it has reported
    * for itself. The override ends after a timeout, or when the swarm's state contains the same
-   * address.
-   *
-   * @return false if the address was ignored, because the other manager is unknown or the address
-   *     belongs to the local manager
+   * address. The address is ignored if the other manager is unknown, or if the address belongs to
+   * the local manager.
    */
-  synchronized boolean suggest(NodeId manager, HostPort address) {
+  public synchronized void suggest(NodeId manager, HostPort address) {
     String id = manager.toString();
-    if (addresses.find(id).isEmpty() || address.equals(own)) {
-      return false;
-    }
-    if (!address.toString().equals(known.get(id))) {
+    if (addresses.find(id).isPresent() && !address.equals(own) && !id.equals(log.id())) {
       suggested.put(id, new Suggestion(address, time.now().plus(SUGGESTED_FOR)));
-      addresses.put(id, address.unresolved());
+      callAt(manager, address);
     }
-    return true;
+  }
+
+  /**
+   * Returns a message for each member of the Raft group at whose address another node answers. The
+   * names of the nodes are taken from {@code state}.
+   */
+  public List<String> misplacedPeers(State state) {
+    try {
+      misplaced.retain(log.members().stream().map(member -> NodeId.parse(member.id())).toList());
+      return misplaced.describe(state);
+    } catch (UnavailableException closed) {
+      return List.of();
+    }
+  }
+
+  /** Logs each wrong answer at another manager's address that has not been logged yet. */
+  void logMisplacedPeers(State state) {
+    misplaced.takeUnreported(state).forEach(LOG::warn);
   }
 
   /**

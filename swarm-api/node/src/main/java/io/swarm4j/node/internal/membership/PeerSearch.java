@@ -6,7 +6,9 @@ import io.swarm4j.node.internal.rpc.KnownManagers;
 import io.swarm4j.node.internal.rpc.ManagerClient;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Located;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
+import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
@@ -21,12 +23,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Lets managers find each other while there is no leader, for example after most managers have
- * changed their addresses. Without a leader, the addresses in the state cannot be corrected.
+ * Lets managers find each other after their addresses have changed. Without a leader, the addresses
+ * in the state cannot be corrected. A manager searches while it knows no leader, and while another
+ * node answers at the address of one of its peers.
  *
- * <p>Each leaderless manager periodically sends its own addresses to all managers that it knows,
- * and the receivers then connect to these addresses. A manager is trusted only about its own
- * addresses. This class is thread-safe.
+ * <p>A searching manager periodically sends its own addresses to all addresses that it knows, and
+ * the receivers then connect to it. Each receiver replies with the addresses that it knows, so one
+ * manager that everybody reaches is enough. Those addresses are only places to search, because a
+ * manager is trusted only about its own addresses. This class is thread-safe.
  */
 public final class PeerSearch {
   private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -38,6 +42,7 @@ public final class PeerSearch {
   private final ManagerGroup group;
   private final Supplier<ManageRequest> own;
   private final BooleanSupplier leaderless;
+  private final Supplier<View> states;
   private final Set<HostPort> calling = ConcurrentHashMap.newKeySet();
 
   /**
@@ -45,13 +50,16 @@ public final class PeerSearch {
    *
    * @param own returns this manager's current addresses
    * @param leaderless returns whether this manager knows of no leader
+   * @param states returns the state from which the names of nodes are taken
    */
   public PeerSearch(
       ManagerClient client,
       KnownManagers known,
       ManagerGroup group,
       Supplier<ManageRequest> own,
-      BooleanSupplier leaderless) {
+      BooleanSupplier leaderless,
+      Supplier<View> states) {
+    this.states = states;
     this.client = client;
     this.known = known;
     // Copies the manager addresses that are known at startup. Loading a snapshot may later replace
@@ -63,7 +71,7 @@ public final class PeerSearch {
   }
 
   /**
-   * Starts a periodic check that calls the other managers whenever no leader is known. The check
+   * Starts a periodic check that calls the other managers whenever one must be found. The check
    * runs until the loop is closed.
    *
    * @param blocking runs the calls, because they may block on DNS lookups
@@ -73,7 +81,9 @@ public final class PeerSearch {
         PERIOD,
         () -> {
           start(loop, blocking);
-          if (leaderless.getAsBoolean()) {
+          View state = states.get();
+          group.logMisplacedPeers(state);
+          if (leaderless.getAsBoolean() || !group.misplacedPeers(state).isEmpty()) {
             callAll(blocking);
           }
         });
@@ -81,13 +91,10 @@ public final class PeerSearch {
 
   private void callAll(Executor blocking) {
     ManageRequest here = own.get();
-    Set<HostPort> all = new LinkedHashSet<>(known.candidates());
-    all.addAll(remembered);
-    all.remove(HostPort.parse(here.address()));
-    for (HostPort each : all) {
+    for (HostPort each : candidates(here)) {
       if (calling.add(each)) {
         try {
-          blocking.execute(() -> call(each).whenComplete((answer, why) -> calling.remove(each)));
+          blocking.execute(() -> call(each, here));
         } catch (RejectedExecutionException closing) {
           return;
         }
@@ -95,36 +102,57 @@ public final class PeerSearch {
     }
   }
 
-  private CompletionStage<ManageRequest> call(HostPort manager) {
-    return client.call(manager, NodeProtocol.LOCATE, own.get(), LIMIT);
+  private Set<HostPort> candidates(ManageRequest here) {
+    Set<HostPort> all = new LinkedHashSet<>(known.candidates());
+    all.addAll(remembered);
+    all.remove(HostPort.parse(here.address()));
+    return all;
+  }
+
+  private void call(HostPort address, ManageRequest here) {
+    client
+        .call(address, NodeProtocol.LOCATE, here, LIMIT)
+        .whenComplete(
+            (answer, failure) -> {
+              calling.remove(address);
+              if (failure == null && leaderless.getAsBoolean()) {
+                answer.others().forEach(HostPort::parse);
+                known.refer(answer.others());
+              }
+            });
   }
 
   /**
    * Records the addresses at which the manager {@code caller} says that it can be reached. They are
-   * ignored if this manager currently knows a leader.
+   * ignored if this manager currently knows a leader, because the leader then corrects the state.
    *
-   * @return this manager's own addresses, as the reply to the caller
+   * @return the reply to the caller
    */
-  public ManageRequest handleLocate(NodeId caller, ManageRequest there) {
+  public Located handleLocate(NodeId caller, ManageRequest there) {
     HostPort.parse(there.address());
-    if (leaderless.getAsBoolean() && group.suggest(caller, HostPort.parse(there.raft()))) {
+    if (leaderless.getAsBoolean()) {
+      group.suggest(caller, HostPort.parse(there.raft()));
       known.suggest(caller, there.address());
     }
-    return own.get();
+    ManageRequest here = own.get();
+    return new Located(
+        here.address(), here.raft(), candidates(here).stream().map(HostPort::toString).toList());
   }
 
   /**
    * Checks whether a manager that reports a new address has really moved, and is not a duplicate of
-   * a process that still runs at the former address. This method calls the former address. The
-   * result is true if that address is unreachable. It is also true if the process there reports the
-   * same new addresses {@code now}, because one host may have both addresses.
+   * a process that still runs at the former address. This method calls the manager at its former
+   * address. The result is true if nobody or another node answers there. It is also true if the
+   * process there reports the same new addresses {@code now}, because one host may have both
+   * addresses.
    */
-  public CompletionStage<Boolean> hasLeft(String former, ManageRequest now) {
-    return call(HostPort.parse(former))
+  public CompletionStage<Boolean> hasLeft(NodeId manager, String former, ManageRequest now) {
+    return client
+        .call(manager, HostPort.parse(former), NodeProtocol.LOCATE, own.get(), LIMIT)
         .handle(
             (answer, failure) ->
                 failure == null
-                    ? now.equals(answer)
+                    ? now.equals(new ManageRequest(answer.address(), answer.raft()))
                     : Failures.cause(failure) instanceof Refusal refusal && refusal.isTransient());
   }
 }

@@ -1,8 +1,6 @@
 package io.swarm4j.node.internal.pki;
 
-import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.Node.NodeRole;
-import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.raft.RaftTls;
@@ -43,8 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A server accepts any client certificate, or none, during the handshake, and authorizes each
  * call instead. Strangers can therefore complete a handshake, but a rejected node learns the
- * reason. A client checks the server during the handshake, and normally accepts only a manager of
- * its own swarm.
+ * reason. A client checks the server during the handshake, with a {@link PeerVerifier}.
  */
 public final class NodeTls {
 
@@ -89,11 +86,11 @@ public final class NodeTls {
   }
 
   /**
-   * Returns a client context that accepts only the node {@code other} of this swarm, whatever its
+   * Returns a client context that accepts the node that the channel's authority names, whatever its
    * role.
    */
-  public static SslContext peer(Source own, Time time, NodeId other) {
-    return client(new OwnKey(own), new OneNode(own, time, other));
+  public static SslContext peer(Source own, Time time) {
+    return client(new OwnKey(own), new NodesOfMySwarm(new PeerVerifier(own, time)));
   }
 
   /**
@@ -140,19 +137,16 @@ public final class NodeTls {
    */
   public static RaftTls raft(
       Source own, Time time, Function<X509Certificate, BooleanSupplier> standing) {
-    return new RaftTls(new OwnKey(own), new CurrentManagers(own, time, standing), standing);
+    return raft(new PeerVerifier(own, time), standing);
   }
 
-  /**
-   * Checks that the peer's certificate has the manager role and, unless {@code swarm} is null,
-   * belongs to that swarm.
-   */
-  private static void requireManager(NodeIdentity peer, @Nullable ClusterId swarm)
-      throws CertificateException {
-    if (swarm != null && !peer.cluster().equals(swarm)) {
-      throw new CertificateException(
-          "it belongs to swarm " + peer.cluster() + ", but this node belongs to swarm " + swarm);
-    }
+  /** Returns the TLS settings for Raft connections whose peers {@code peers} verifies. */
+  public static RaftTls raft(
+      PeerVerifier peers, Function<X509Certificate, BooleanSupplier> standing) {
+    return new RaftTls(new OwnKey(peers.own()), new CurrentManagers(peers, standing), standing);
+  }
+
+  private static void requireManager(NodeIdentity peer) throws CertificateException {
     if (peer.role() != NodeRole.MANAGER) {
       throw new CertificateException("node " + peer.node() + " is not a manager");
     }
@@ -180,8 +174,8 @@ public final class NodeTls {
       NodeCredentials present = own.credentials();
       SslContext known = context;
       if (known == null || present != used) {
-        known =
-            client(new OwnKey(Source.of(present)), new ManagersOfMySwarm(Source.of(present), time));
+        Source fixed = Source.of(present);
+        known = client(new OwnKey(fixed), new ManagersOfMySwarm(new PeerVerifier(fixed, time)));
         context = known;
         used = present;
       }
@@ -247,47 +241,52 @@ public final class NodeTls {
   }
 
   /**
-   * The base class of the trust managers for nodes, which check only the certificate chain. Host
-   * names and lists of accepted issuers are not used.
+   * The base class of the trust managers for nodes, which apply the same rules to clients and
+   * servers. Lists of accepted issuers are not used.
    */
   private abstract static class ChainTrustManager extends X509ExtendedTrustManager {
-
-    abstract void judge(X509Certificate[] chain) throws CertificateException;
+    /**
+     * Throws unless the peer is trusted.
+     *
+     * @param authority the host that a gRPC client has asked for, or null for any other peer
+     */
+    abstract void judge(X509Certificate[] chain, @Nullable String authority)
+        throws CertificateException;
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
         throws CertificateException {
-      judge(chain);
+      judge(chain, null);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
         throws CertificateException {
-      judge(chain);
+      judge(chain, null);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
         throws CertificateException {
-      judge(chain);
+      judge(chain, null);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
         throws CertificateException {
-      judge(chain);
+      judge(chain, engine.getPeerHost());
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      judge(chain);
+      judge(chain, null);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      judge(chain);
+      judge(chain, null);
     }
 
     @Override
@@ -302,55 +301,38 @@ public final class NodeTls {
    */
   private static final class TrustAnyCertificate extends ChainTrustManager {
     @Override
-    void judge(X509Certificate[] chain) {
+    void judge(X509Certificate[] chain, @Nullable String authority) {
       // Accepts every certificate, so that the TLS handshake succeeds. The peer is authenticated
       // afterwards, when it can be sent the reason for a rejection.
     }
   }
 
-  private static final class ManagersOfMySwarm extends ChainTrustManager {
-    private final Source own;
-    private final Time time;
+  private static final class NodesOfMySwarm extends ChainTrustManager {
+    private final PeerVerifier peers;
 
-    ManagersOfMySwarm(Source own, Time time) {
-      this.own = own;
-      this.time = time;
+    NodesOfMySwarm(PeerVerifier peers) {
+      this.peers = peers;
     }
 
     @Override
-    void judge(X509Certificate[] chain) throws CertificateException {
-      try {
-        NodeCredentials mine = own.credentials();
-        NodeIdentity peer = mine.trust().identify(List.of(chain), time.now());
-        requireManager(peer, mine.identity().cluster());
-      } catch (PermissionDeniedException untrusted) {
-        throw new CertificateException(untrusted.getMessage(), untrusted);
+    void judge(X509Certificate[] chain, @Nullable String authority) throws CertificateException {
+      if (PeerVerifier.namedBy(authority) == null) {
+        throw new CertificateException("the caller has not named the node at " + authority);
       }
+      peers.verify(chain, authority);
     }
   }
 
-  private static final class OneNode extends ChainTrustManager {
-    private final Source own;
-    private final Time time;
-    private final NodeId other;
+  private static final class ManagersOfMySwarm extends ChainTrustManager {
+    private final PeerVerifier peers;
 
-    OneNode(Source own, Time time, NodeId other) {
-      this.own = own;
-      this.time = time;
-      this.other = other;
+    ManagersOfMySwarm(PeerVerifier peers) {
+      this.peers = peers;
     }
 
     @Override
-    void judge(X509Certificate[] chain) throws CertificateException {
-      try {
-        NodeCredentials mine = own.credentials();
-        NodeIdentity peer = mine.trust().identify(List.of(chain), time.now());
-        if (!peer.node().equals(other) || !peer.cluster().equals(mine.identity().cluster())) {
-          throw new CertificateException("it is node " + peer.node() + ", not " + other);
-        }
-      } catch (PermissionDeniedException untrusted) {
-        throw new CertificateException(untrusted.getMessage(), untrusted);
-      }
+    void judge(X509Certificate[] chain, @Nullable String authority) throws CertificateException {
+      requireManager(peers.verify(chain, authority));
     }
   }
 
@@ -362,14 +344,14 @@ public final class NodeTls {
     private final ChainTrustManager certificates;
     private final Function<X509Certificate, BooleanSupplier> standing;
 
-    CurrentManagers(Source own, Time time, Function<X509Certificate, BooleanSupplier> standing) {
-      this.certificates = new ManagersOfMySwarm(own, time);
+    CurrentManagers(PeerVerifier peers, Function<X509Certificate, BooleanSupplier> standing) {
+      this.certificates = new ManagersOfMySwarm(peers);
       this.standing = standing;
     }
 
     @Override
-    void judge(X509Certificate[] chain) throws CertificateException {
-      certificates.judge(chain);
+    void judge(X509Certificate[] chain, @Nullable String authority) throws CertificateException {
+      certificates.judge(chain, authority);
       if (!standing.apply(chain[0]).getAsBoolean()) {
         throw new CertificateException(
             "node " + NodeIdentity.of(chain[0]).node() + " is no longer a manager of this swarm");
@@ -387,10 +369,10 @@ public final class NodeTls {
     }
 
     @Override
-    void judge(X509Certificate[] chain) throws CertificateException {
+    void judge(X509Certificate[] chain, @Nullable String authority) throws CertificateException {
       X509Certificate root = named(chain);
       try {
-        requireManager(new Trust(List.of(root)).identify(List.of(chain), time.now()), null);
+        requireManager(new Trust(List.of(root)).identify(List.of(chain), time.now()));
       } catch (PermissionDeniedException untrusted) {
         throw new CertificateException(untrusted.getMessage(), untrusted);
       }

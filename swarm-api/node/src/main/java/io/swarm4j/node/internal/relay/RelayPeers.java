@@ -135,7 +135,8 @@ final class RelayPeers implements AutoCloseable {
 
   private ManagedChannel connect(Peer peer) {
     return NettyChannelBuilder.forAddress(peer.address().resolve())
-        .sslContext(NodeTls.peer(own, time, peer.node()))
+        .overrideAuthority(peer.node().toString())
+        .sslContext(NodeTls.peer(own, time))
         .eventLoopGroup(connections.group())
         .channelType(connections.connecting())
         .directExecutor()

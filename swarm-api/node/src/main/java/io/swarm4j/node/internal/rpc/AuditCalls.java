@@ -60,7 +60,12 @@ public final class AuditCalls {
           silent(manager, "the address of the manager is unknown"));
     }
     return client
-        .call(HostPort.parse(status.address()), NodeProtocol.AUDIT, new AuditRequest(), limit)
+        .call(
+            manager.id(),
+            HostPort.parse(status.address()),
+            NodeProtocol.AUDIT,
+            new AuditRequest(),
+            limit)
         .handle(
             (part, failure) ->
                 failure == null ? new Answer(part, null) : silent(manager, why(failure)));

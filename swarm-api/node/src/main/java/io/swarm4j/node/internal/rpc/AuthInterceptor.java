@@ -4,6 +4,8 @@ import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.node.internal.pki.NodeTls;
+import io.swarm4j.node.internal.pki.PeerVerifier;
+import io.swarm4j.raft.internal.ratis.AddresseeCheck;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.time.Time;
@@ -29,8 +31,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Authenticates and authorizes each gRPC call before its messages are read. It checks the caller's
- * protocol version, certificate, membership and role.
+ * Authenticates and authorizes each gRPC call before its messages are read. It checks that the call
+ * is meant for this node, and then the caller's protocol version, certificate, membership and role.
  */
 public final class AuthInterceptor implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(AuthInterceptor.class);
@@ -77,11 +79,16 @@ public final class AuthInterceptor implements ServerInterceptor {
   private final NodeTls.Source own;
   private final Time time;
   private final Membership membership;
+  private final AddresseeCheck addressee;
 
   public AuthInterceptor(NodeTls.Source own, Time time, Membership membership) {
     this.own = own;
     this.time = time;
     this.membership = membership;
+    this.addressee =
+        new AddresseeCheck(
+            own.credentials().identity().node().toString(),
+            authority -> PeerVerifier.namedBy(authority) != null);
   }
 
   /** Supplies the facts from the swarm's state that are needed to authorize a call. */
@@ -116,6 +123,10 @@ public final class AuthInterceptor implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    Status misdirected = addressee.rejection(call);
+    if (misdirected != null) {
+      return refuse(call, misdirected);
+    }
     Versions versions = Versions.parse(headers.get(NodeProtocol.VERSIONS));
     String method = call.getMethodDescriptor().getFullMethodName();
     Status unfit = judge(versions, method);

@@ -7,6 +7,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.pki.WrongNodeException;
 import io.swarm4j.time.internal.Failures;
 import java.security.cert.CertificateException;
 import java.util.List;
@@ -71,6 +72,10 @@ public final class GrpcErrors {
 
   private static SwarmException unreachable(String text, @Nullable Throwable cause, String peer) {
     for (Throwable each = cause; each != null; each = each.getCause()) {
+      if (each instanceof WrongNodeException) {
+        return new UnavailableException(
+            "manager " + peer + " is unreachable: " + each.getMessage(), each);
+      }
       if (each instanceof CertificateException untrusted) {
         return new PermissionDeniedException(
             "manager " + peer + " is not trusted: " + untrusted.getMessage(), untrusted);

@@ -5,6 +5,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.time.Chance;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -23,6 +24,7 @@ public final class KnownManagers {
   private final Set<String> addresses = new LinkedHashSet<>();
   private final Set<String> tried = new HashSet<>();
   private final Map<NodeId, String> suggested = new LinkedHashMap<>();
+  private final Set<String> referred = new LinkedHashSet<>();
   private final Consumer<List<String>> changed;
   private List<String> seeds = List.of();
   private @Nullable String leader;
@@ -71,6 +73,14 @@ public final class KnownManagers {
   }
 
   /**
+   * Adds fallback addresses that another manager has passed on. The addresses are discarded as soon
+   * as a leader accepts this node's connection.
+   */
+  public synchronized void refer(List<String> others) {
+    referred.addAll(others);
+  }
+
+  /**
    * Records that the manager at {@code address} has accepted a session, and is therefore the
    * leader.
    */
@@ -78,19 +88,20 @@ public final class KnownManagers {
     leader = address;
     tried.clear();
     suggested.clear();
+    referred.clear();
   }
 
   /**
    * Returns every address at which a manager may be reachable. The list starts with the known
-   * manager addresses from {@link #all}. The addresses passed to {@link #suggest} come next, and
-   * those passed to {@link #alsoTry} come last.
+   * manager addresses from {@link #all}. The addresses passed to {@link #suggest} and {@link
+   * #refer} come next, and those passed to {@link #alsoTry} come last.
    */
   public synchronized List<HostPort> candidates() {
     return Stream.concat(all().stream(), others().map(HostPort::parse)).distinct().toList();
   }
 
   private Stream<String> others() {
-    return Stream.concat(suggested.values().stream(), seeds.stream());
+    return Stream.of(suggested.values(), referred, seeds).flatMap(Collection::stream);
   }
 
   /** Records the address of the presumed leader. Null means that the leader is unknown. */

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.rpc;
 
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;
 import java.time.Duration;
@@ -47,8 +48,15 @@ public final class ManagerClient implements AutoCloseable {
   private final GrpcEventLoops loops;
   private final ClientInterceptor versions;
   private final Set<ManagedChannel> channels = new LinkedHashSet<>();
-  private final Map<HostPort, CachedChannel> kept = new HashMap<>();
+  private final Map<Target, CachedChannel> kept = new HashMap<>();
   private boolean closed;
+
+  /**
+   * The other end of a connection.
+   *
+   * @param node the manager that must answer, or null if any manager of the swarm may answer
+   */
+  private record Target(HostPort address, @Nullable NodeId node) {}
 
   /**
    * A cached connection for unary calls.
@@ -78,26 +86,26 @@ public final class ManagerClient implements AutoCloseable {
   }
 
   /**
-   * Opens a dedicated channel to a manager, which the caller must shut down. The channel connects
-   * when the first call is made.
+   * Opens a dedicated channel to whichever manager listens at the address. The channel connects
+   * when the first call is made, and the caller must shut it down.
    */
   public synchronized ManagedChannel open(HostPort address) {
-    return open(address, tls.get());
+    return open(new Target(address, null), tls.get());
   }
 
-  private ManagedChannel open(HostPort address, SslContext context) {
+  private ManagedChannel open(Target target, SslContext context) {
     if (closed) {
       throw new UnavailableException("this node is closed");
     }
     channels.removeIf(ManagedChannel::isTerminated);
-    ManagedChannel channel = connect(address, context);
+    ManagedChannel channel = connect(target, context);
     channels.add(channel);
     return channel;
   }
 
-  private synchronized ManagedChannel keep(HostPort address) {
+  private synchronized ManagedChannel keep(Target target) {
     SslContext present = tls.get();
-    CachedChannel known = kept.get(address);
+    CachedChannel known = kept.get(target);
     if (known != null && known.tls == present) {
       return known.channel;
     }
@@ -105,8 +113,8 @@ public final class ManagerClient implements AutoCloseable {
       // Shuts the old channel down gracefully, so that calls in progress continue.
       known.channel.shutdown();
     }
-    ManagedChannel channel = open(address, present);
-    kept.put(address, new CachedChannel(channel, present));
+    ManagedChannel channel = open(target, present);
+    kept.put(target, new CachedChannel(channel, present));
     return channel;
   }
 
@@ -114,10 +122,10 @@ public final class ManagerClient implements AutoCloseable {
    * Removes a failed connection from the cache and shuts it down. Otherwise gRPC would reconnect
    * with a growing backoff, and would take long to notice a peer that has silently disappeared.
    */
-  private synchronized void drop(HostPort address, ManagedChannel channel) {
-    CachedChannel known = kept.get(address);
+  private synchronized void drop(Target target, ManagedChannel channel) {
+    CachedChannel known = kept.get(target);
     if (known != null && known.channel == channel) {
-      kept.remove(address);
+      kept.remove(target);
     }
     channel.shutdown();
   }
@@ -130,8 +138,12 @@ public final class ManagerClient implements AutoCloseable {
             .nameResolverFactory(new HostLookup(address::resolve, loops.lookups()));
   }
 
-  private ManagedChannel connect(HostPort address, SslContext context) {
-    return builderFor(address)
+  private ManagedChannel connect(Target target, SslContext context) {
+    NettyChannelBuilder builder = builderFor(target.address());
+    if (target.node() != null) {
+      builder.overrideAuthority(target.node().toString());
+    }
+    return builder
         .sslContext(context)
         .eventLoopGroup(loops.group())
         .channelType(loops.connecting())
@@ -148,15 +160,33 @@ public final class ManagerClient implements AutoCloseable {
   }
 
   /**
-   * Makes one unary call to the manager at {@code address}, without retries.
+   * Makes one unary call to whichever manager listens at {@code address}, without retries. This is
+   * for the search for managers, and for methods that only the leader carries out.
    *
    * @return a stage with the response; it fails with a {@link Refusal} that contains the reason
    */
   public <Q, A> CompletionStage<A> call(
       HostPort address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+    return call(new Target(address, null), method, request, limit);
+  }
+
+  /**
+   * Makes one unary call to the manager {@code node}, without retries.
+   *
+   * @return a stage with the response; it fails with a {@link Refusal} that contains the reason.
+   *     The refusal is transient if another node listens at {@code address}
+   */
+  public <Q, A> CompletionStage<A> call(
+      NodeId node, HostPort address, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+    return call(new Target(address, node), method, request, limit);
+  }
+
+  private <Q, A> CompletionStage<A> call(
+      Target target, MethodDescriptor<Q, A> method, Q request, Duration limit) {
+    HostPort address = target.address();
     ManagedChannel channel;
     try {
-      channel = keep(address);
+      channel = keep(target);
     } catch (RuntimeException unfit) {
       return CompletableFuture.failedFuture(
           new Refusal(Status.UNAVAILABLE.withCause(unfit), null, address.toString()));
@@ -182,7 +212,7 @@ public final class ManagerClient implements AutoCloseable {
           @Override
           public void onError(Throwable failure) {
             if (isBroken(channel, failure)) {
-              drop(address, channel);
+              drop(target, channel);
             }
             answer.completeExceptionally(refusal(failure, address));
           }

@@ -117,8 +117,8 @@ public final class NodeProtocol {
    * Exchanges the current addresses of the calling and the called manager, so that they can find
    * each other without a leader. Only managers may call this method.
    */
-  public static final MethodDescriptor<ManageRequest, ManageRequest> LOCATE =
-      method("Locate", MethodType.UNARY, ManageRequest.class, ManageRequest.class);
+  public static final MethodDescriptor<ManageRequest, Located> LOCATE =
+      method("Locate", MethodType.UNARY, ManageRequest.class, Located.class);
 
   /** Returns the audit trail of the called manager. Only managers may call this method. */
   static final MethodDescriptor<AuditRequest, AuditReport.Part> AUDIT =
@@ -253,6 +253,20 @@ public final class NodeProtocol {
    * @param raft the address at which other managers reach the manager's Raft log
    */
   public record ManageRequest(String address, String raft) {}
+
+  /**
+   * The response to a {@link #LOCATE} call.
+   *
+   * @param address the address at which nodes reach the called manager
+   * @param raft the address at which other managers reach the called manager's Raft log
+   * @param others further addresses at which the called manager expects managers. An earlier
+   *     version sends none, and ignores them
+   */
+  public record Located(String address, String raft, @SinceLevel(6) List<String> others) {
+    public Located {
+      others = Objects.requireNonNullElse(others, List.of());
+    }
+  }
 
   /** A message that a manager sends to a node in a session. */
   public sealed interface FromManager {

@@ -68,7 +68,7 @@ public final class NodeServer implements AutoCloseable {
 
     CompletionStage<Done> manage(NodeProtocol.ManageRequest request);
 
-    CompletionStage<NodeProtocol.ManageRequest> locate(NodeProtocol.ManageRequest request);
+    CompletionStage<NodeProtocol.Located> locate(NodeProtocol.ManageRequest request);
 
     CompletionStage<Done> leave(NodeProtocol.LeaveRequest request);
 

@@ -27,6 +27,7 @@ import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.OwnCredentials;
+import io.swarm4j.node.internal.pki.WrongNodeException;
 import io.swarm4j.node.internal.relay.RelayClient.Place;
 import io.swarm4j.node.internal.relay.RelayPeers.Peer;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
@@ -54,6 +55,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -237,21 +239,47 @@ class RelayTest {
     assertThat(ask(other.getLocalPort())).isEqualTo(Status.Code.NOT_FOUND);
   }
 
-  /** Asks the node to relay a connection to a port of the task, and returns the gRPC status. */
-  private Status.Code ask(int port) {
+  @Test
+  void callerSendsNothingToANodeThatHasTakenThePeersAddress() {
+    Peer absent = new Peer(new NodeId(1, 3), place.peer().address());
+
+    Status status = ask(channelTo(absent), CallOptions.DEFAULT, program.getLocalPort());
+
+    assertThat(status.asException()).hasRootCauseInstanceOf(WrongNodeException.class);
+  }
+
+  @Test
+  void nodeRelaysNoCallThatIsMeantForAnotherNode() {
+    NodeId absent = new NodeId(1, 3);
+    CallOptions misdirected = CallOptions.DEFAULT.withAuthority(absent.toString());
+
+    Status status = ask(channelTo(place.peer()), misdirected, program.getLocalPort());
+
+    assertThat(status.getDescription()).contains("meant for node " + absent);
+  }
+
+  private Channel channelTo(Peer peer) {
     RelayPeers peers = own(new RelayPeers(here, connections, time, null, lost -> {}, now -> {}));
-    peers.call(Set.of(place.peer()));
-    ClientCall<byte[], byte[]> call =
-        peers.channelTo(place.peer()).newCall(RelayProtocol.CONNECT, CallOptions.DEFAULT);
+    peers.call(Set.of(peer));
+    return peers.channelTo(peer);
+  }
+
+  private Status.Code ask(int port) {
+    return ask(channelTo(place.peer()), CallOptions.DEFAULT, port).getCode();
+  }
+
+  /** Asks a node to relay a connection to a port of the task, and returns the gRPC status. */
+  private Status ask(Channel channel, CallOptions options, int port) {
+    ClientCall<byte[], byte[]> call = channel.newCall(RelayProtocol.CONNECT, options);
     Metadata headers =
         RelayClient.headers(new Place(place.peer(), place.task(), place.address(), port));
     headers.put(RelayProtocol.PROBE, "true");
-    CompletableFuture<Status.Code> answer = new CompletableFuture<>();
+    CompletableFuture<Status> answer = new CompletableFuture<>();
     call.start(
         new ClientCall.Listener<>() {
           @Override
           public void onClose(Status status, Metadata trailers) {
-            answer.complete(status.getCode());
+            answer.complete(status);
           }
         },
         headers);
