@@ -3,6 +3,8 @@ package io.swarm4j.raft;
 import io.swarm4j.store.CorruptDataException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -206,6 +208,22 @@ record LogFiles(
     Path inForce = snapshotFolder(group);
     if (!inForce.endsWith(SNAPSHOTS)) {
       Files.move(inForce, group.resolve(SNAPSHOTS));
+    }
+  }
+
+  /**
+   * Syncs the log segment that was being written. After a crash of the process, its last entries
+   * may be only in the operating system's cache, but Ratis regards all entries that it reads as
+   * durable.
+   */
+  static void syncOpenSegments(Path group) throws IOException {
+    try (DirectoryStream<Path> segments =
+        Files.newDirectoryStream(group.resolve(ENTRIES), "log_inprogress_*")) {
+      for (Path segment : segments) {
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+          file.getFD().sync();
+        }
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import io.swarm4j.raft.internal.ratis.DiskSpace;
 import io.swarm4j.raft.internal.ratis.DiskWatch;
 import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.raft.internal.ratis.DuplicateAppendFilter;
+import io.swarm4j.raft.internal.ratis.DurableReplies;
 import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.raft.internal.ratis.HostGuard;
 import io.swarm4j.raft.internal.ratis.LateEntries;
@@ -26,6 +27,7 @@ import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Loop;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -163,6 +165,7 @@ final class RaftNode implements AutoCloseable {
     RaftProperties properties = RatisSettings.properties(options);
     LeaderWatch watch = new LeaderWatch();
     DuplicateAppendFilter known = new DuplicateAppendFilter();
+    DurableReplies durable = new DurableReplies();
     try {
       RaftServer built =
           RaftServer.newBuilder()
@@ -174,11 +177,13 @@ final class RaftNode implements AutoCloseable {
                     return stateMachine;
                   })
               .setProperties(properties)
-              .setParameters(RatisSettings.parameters(options, commits, watch, known, late))
+              .setParameters(
+                  RatisSettings.parameters(options, commits, durable, watch, known, late))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setThreadGroup(new ThreadGroup("swarm-raft-" + options.id()))
               .build();
       server = built;
+      durable.begin(built, group);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         registerPeers(tcp.addresses(), built.getServerRpc());
       }
@@ -307,6 +312,19 @@ final class RaftNode implements AutoCloseable {
         DirectorySync.sync(folder.resolve(LogFiles.ENTRIES));
         DirectorySync.sync(folder);
         newMember().write(options.directory());
+      }
+      LogFiles.syncOpenSegments(folder);
+    }
+
+    /** Makes the term durable, which Ratis has stored by renaming a file. */
+    @Override
+    public void leaderChanged() {
+      try {
+        DirectorySync.sync(
+            GroupFolders.of(options.directory(), options.group()).resolve(LogFiles.ENTRIES));
+      } catch (IOException failed) {
+        logFailed(failed);
+        throw new UncheckedIOException(failed);
       }
     }
 

@@ -21,6 +21,8 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -80,6 +82,9 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
     /** Called after Ratis has opened the storage, and before it votes or appends an entry. */
     void storageOpened() throws IOException;
+
+    /** Called before this member acts as a new leader, or answers a new leader. */
+    void leaderChanged();
 
     /** Called when an entry has been committed. */
     void committed();
@@ -375,6 +380,11 @@ final class ReplicaStateMachine extends BaseStateMachine {
         replica.termBegan(term);
       }
     }
+  }
+
+  @Override
+  public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
+    member.leaderChanged();
   }
 
   @Override

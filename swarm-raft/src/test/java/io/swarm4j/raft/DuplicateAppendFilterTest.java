@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -45,6 +46,7 @@ class DuplicateAppendFilterTest {
 
   @TempDir private Path directory;
   private final BlockingQueue<AppendEntriesReplyProto> replies = new LinkedBlockingQueue<>();
+  private final HangingDisk disk = new HangingDisk();
   private TestGroup group;
   private RaftOptions options;
   private ManagedChannel channel;
@@ -68,6 +70,10 @@ class DuplicateAppendFilterTest {
       channel =
           NettyChannelBuilder.forAddress("127.0.0.1", address.getPort()).usePlaintext().build();
     }
+    openStream();
+  }
+
+  private void openStream() {
     requests =
         RaftServerProtocolServiceGrpc.newStub(channel)
             .appendEntries(
@@ -87,6 +93,7 @@ class DuplicateAppendFilterTest {
 
   @AfterEach
   void close() throws Exception {
+    disk.release();
     channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
     group.close();
   }
@@ -124,7 +131,30 @@ class DuplicateAppendFilterTest {
     assertThat(reply.getNextIndex()).isEqualTo(2);
   }
 
+  @Test
+  void entriesThatAreRepeatedOnANewStreamAreAcknowledgedOnlyOnceTheyAreOnDisk() throws Exception {
+    send(0, 1, 1);
+    CompletableFuture<Void> hanging = disk.hang("follower");
+    requests.onNext(request(2, 2, 1));
+    hanging.get();
+    openStream();
+
+    AppendEntriesReplyProto early = send(2, 2, 1);
+
+    assertThat(early.getResult()).isEqualTo(AppendResult.INCONSISTENCY);
+    assertThat(early.getNextIndex()).isEqualTo(2);
+    disk.release();
+    assertThat(replies.take().getMatchIndex()).as("the reply on the first stream").isEqualTo(2);
+    assertThat(send(2, 2, 1).getResult()).isEqualTo(AppendResult.SUCCESS);
+  }
+
   private AppendEntriesReplyProto send(long first, long last, long committed) throws Exception {
+    requests.onNext(request(first, last, committed));
+    return replies.take();
+  }
+
+  private AppendEntriesRequestProto request(long first, long last, long committed)
+      throws Exception {
     AppendEntriesRequestProto.Builder request =
         AppendEntriesRequestProto.newBuilder()
             .setServerRequest(
@@ -141,8 +171,7 @@ class DuplicateAppendFilterTest {
     if (first > 0) {
       request.setPreviousLog(TermIndexProto.newBuilder().setTerm(TERM).setIndex(first - 1));
     }
-    requests.onNext(request.build());
-    return replies.take();
+    return request.build();
   }
 
   private static List<LogEntryProto> entries(long first, long last) {

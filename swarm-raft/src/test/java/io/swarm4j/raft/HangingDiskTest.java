@@ -2,11 +2,6 @@ package io.swarm4j.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.turbo.TurboFilter;
-import ch.qos.logback.core.spi.FilterReply;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -14,8 +9,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Marker;
 
 /**
  * Checks that a manager whose disk hangs reports the problem, and does not block a majority that
@@ -25,35 +18,15 @@ import org.slf4j.Marker;
 @Tag("slow")
 class HangingDiskTest {
 
-  private final LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
-  private final CompletableFuture<Void> answers = new CompletableFuture<>();
+  private final HangingDisk disk = new HangingDisk();
 
   @TempDir private Path directory;
   private TestGroup group;
 
   @AfterEach
   void close() {
-    answers.complete(null);
-    logging.resetTurboFilterList();
+    disk.release();
     group.close();
-  }
-
-  /**
-   * Simulates a hanging disk by blocking the manager's log writer in the debug message that Ratis
-   * logs before each sync.
-   */
-  private void hang(TestManager manager) {
-    logging.addTurboFilter(
-        new TurboFilter() {
-          @Override
-          public FilterReply decide(
-              Marker marker, Logger logger, Level level, String text, Object[] args, Throwable e) {
-            if ("{}: flush {}".equals(text) && args[0].toString().startsWith(manager.id() + "@")) {
-              answers.join();
-            }
-            return FilterReply.NEUTRAL;
-          }
-        });
   }
 
   private TestManager found(String... ids) throws Exception {
@@ -66,7 +39,7 @@ class HangingDiskTest {
   @Test
   void theLeaderGivesWayAndCatchesUpWhenItsDiskAnswers() throws Exception {
     TestManager stalled = found("a", "b", "c");
-    hang(stalled);
+    disk.hang(stalled.id());
     var unused = stalled.write("held-up");
 
     group.awaitLeaderAfter(stalled.term()).writeAndAwait("during");
@@ -75,18 +48,18 @@ class HangingDiskTest {
     assertThat(stalled.log.trouble().orElseThrow())
         .contains("cannot write", directory.resolve(stalled.id()).toString());
 
-    answers.complete(null);
+    disk.release();
     stalled.await("the recovery", one -> one.has("during") && one.log.trouble().isEmpty());
   }
 
   @Test
   void theOnlyManagerKeepsTheLeadAndCompletesItsWrite() throws Exception {
     TestManager stalled = found("a");
-    hang(stalled);
+    disk.hang(stalled.id());
     CompletableFuture<Void> write = stalled.write("held-up").toCompletableFuture();
     stalled.await("the trouble", one -> one.log.trouble().isPresent());
 
-    answers.complete(null);
+    disk.release();
     write.get();
     assertThat(stalled.lost()).isZero();
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.raft.internal.jvm;
 
+import io.swarm4j.raft.internal.ratis.DurableReplies;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -25,6 +26,7 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.util.ProtoUtils;
 
 /**
  * Implements Ratis's server-to-server RPC as direct calls between servers in the same JVM.
@@ -105,7 +107,17 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RaftServer peer = peer(request.getServerRequest());
-    return callOnNewThread(() -> peer.requestVote(request));
+    return callOnNewThread(
+        () -> {
+          RequestVoteReplyProto reply = peer.requestVote(request);
+          DurableReplies.syncVote(request, reply, member(peer, request.getServerRequest()));
+          return reply;
+        });
+  }
+
+  private static RaftServer.Division member(RaftServer peer, RaftRpcRequestProto request)
+      throws IOException {
+    return peer.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
   }
 
   @Override
@@ -134,7 +146,16 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
   @Override
   public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(
       AppendEntriesRequestProto request) throws IOException {
-    return peer(request.getServerRequest()).appendEntriesAsync(request);
+    RaftServer peer = peer(request.getServerRequest());
+    RaftServer.Division member = member(peer, request.getServerRequest());
+    return peer.appendEntriesAsync(request)
+        .thenCompose(
+            reply ->
+                DurableReplies.isPremature(reply, member)
+                    ? CompletableFuture.failedFuture(
+                        new IOException(
+                            "manager " + peer.getId() + " is still writing the entries"))
+                    : CompletableFuture.completedFuture(reply));
   }
 
   @Override

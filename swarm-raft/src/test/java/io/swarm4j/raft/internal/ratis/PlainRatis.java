@@ -93,6 +93,7 @@ final class PlainRatis implements AutoCloseable {
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, NEVER.multiply(2));
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(peer.getId())

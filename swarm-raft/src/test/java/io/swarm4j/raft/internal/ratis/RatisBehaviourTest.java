@@ -166,6 +166,48 @@ class RatisBehaviourTest {
   }
 
   @Test
+  void aFollowerAcknowledgesEntriesThatAreMeantForAnotherMember() throws Exception {
+    RaftServer.Division follower = ratis.of("a", "b", "c").start("b");
+    AppendEntriesRequestProto forAnother =
+        entries(follower, 1).toBuilder()
+            .setServerRequest(
+                Division.of(follower).header(RaftPeerId.valueOf("a"), RaftPeerId.valueOf("c")))
+            .build();
+
+    assertThat(follower.getRaftServer().appendEntries(forAnother).getResult())
+        .as(needs(AddresseeCheck.class))
+        .isEqualTo(AppendResult.SUCCESS);
+  }
+
+  @Test
+  void aFollowerAcknowledgesARepeatedEntryBeforeItIsOnDisk() throws Exception {
+    CompletableFuture<Void> sync = new CompletableFuture<>();
+    ratis.stateMachines =
+        () ->
+            new BaseStateMachine() {
+              @Override
+              public CompletableFuture<Void> flush(long index) {
+                return sync;
+              }
+            };
+    RaftServer.Division follower = ratis.of("a", "b").start("b");
+    AppendEntriesRequestProto request =
+        entries(follower, 1).toBuilder().setLeaderCommit(-1).build();
+    try {
+      var first = follower.getRaftServer().appendEntriesAsync(request);
+      PlainRatis.await(() -> follower.getRaftLog().getNextIndex() == 1);
+
+      assertThat(follower.getRaftServer().appendEntriesAsync(request))
+          .as(needs(DurableReplies.class))
+          .succeedsWithin(30, TimeUnit.SECONDS)
+          .matches(reply -> DurableReplies.isPremature(reply, follower));
+      assertThat(first).isNotDone();
+    } finally {
+      sync.complete(null);
+    }
+  }
+
+  @Test
   void entriesForAClosingMemberAreLoggedAsErrors() throws Exception {
     RaftServer.Division follower = ratis.of("a", "b").start("b");
     AppendEntriesRequestProto request = entries(follower, 1);
@@ -268,7 +310,8 @@ class RatisBehaviourTest {
     }
 
     assertThat(artifact.getProperty("version"))
-        .as("review TransportInitializer, DiskSpace, LogFiles and RaftSnapshots.syncReceived")
+        .as(
+            "review TransportInitializer, DiskSpace, LogFiles, DurableReplies.syncVote and RaftSnapshots.syncReceived")
         .isEqualTo("3.3.0");
   }
 
