@@ -48,6 +48,7 @@ import io.swarm4j.stream.AccessPolicy;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.internal.Times;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -1207,7 +1208,7 @@ public final class Swarm implements AutoCloseable {
                       dataDirectory))
               .cluster(cluster)
               .placement(placement)
-              .network(network && time instanceof RealTime)
+              .network(network && Times.isReal(time))
               .localhost(localhost)
               .faults(faults)
               .startTimeout(startTimeout)

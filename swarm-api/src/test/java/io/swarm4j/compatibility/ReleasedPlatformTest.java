@@ -19,6 +19,7 @@ import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeQuota.Resource;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.time.AdjustableTime;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,7 +81,7 @@ class ReleasedPlatformTest {
         .managers(managers)
         .workers(2)
         .dataDirectory(directory)
-        .time(ShiftedTime.startingAt(start))
+        .time(new AdjustableTime().setSkew(Duration.between(Instant.now(), start)))
         .network(false)
         .image("web:1", task -> task.awaitStop())
         .image("web:2", task -> task.awaitStop())

@@ -3,6 +3,8 @@ package io.swarm4j.orchestrator;
 import io.swarm4j.model.Node;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.AdvancingLoop;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.time.internal.SwarmClock;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Detects jumps of the leader's wall clock by comparing it with the monotonic clock.
@@ -96,6 +99,17 @@ final class ClockSteps {
     // Returns the leader's time as both the earliest and the latest possible time. All managers
     // share one clock in this case, so they cannot disagree.
     return Optional.of(new SwarmClock.Bounds(tx.now(), tx.now()));
+  }
+
+  /**
+   * Runs {@code work} in a transaction each time that a test advances the leader's clock, until the
+   * result is cancelled.
+   */
+  static Timer onAdvance(Control control, Consumer<Transaction> work) {
+    return control instanceof Known known
+            && SwarmClock.unwrap(known.steps().loop) instanceof AdvancingLoop loop
+        ? loop.onAdvance(() -> control.after(Duration.ZERO, work))
+        : Timer.NONE;
   }
 
   /**

@@ -57,6 +57,7 @@ public final class JobScheduler implements Reconciler {
   private final Map<Deadline, Timer> deadlines = new LinkedHashMap<>();
 
   private boolean checksClock;
+  private Timer advances = Timer.NONE;
 
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
@@ -70,6 +71,11 @@ public final class JobScheduler implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
+    advances = ClockSteps.onAdvance(control, this::checkAll);
+    checkAll(tx);
+  }
+
+  private void checkAll(Transaction tx) {
     tx.services().forEach(service -> check(tx, service));
   }
 
@@ -298,6 +304,7 @@ public final class JobScheduler implements Reconciler {
 
   @Override
   public void end() {
+    advances.cancel();
     alarms.clear();
     deadlines.clear();
     checksClock = false;

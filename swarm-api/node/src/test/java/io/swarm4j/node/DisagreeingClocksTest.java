@@ -8,16 +8,10 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.time.Chance;
-import io.swarm4j.time.Loop;
-import io.swarm4j.time.RealTime;
-import io.swarm4j.time.Time;
-import io.swarm4j.time.Timer;
+import io.swarm4j.time.AdjustableTime;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +29,8 @@ class DisagreeingClocksTest {
   void theLeaderExplainsWhySchedulesWaitAsLongAsThereIsOne(@TempDir Path root) {
     try (TestNodes nodes = new TestNodes(root)) {
       SwarmNode leader = nodes.manager();
-      SwarmNode fast = nodes.own(nodes.builder("m2").time(new FastTime(new RealTime())).start());
+      SwarmNode fast =
+          nodes.own(nodes.builder("m2").time(new AdjustableTime().setSkew(AHEAD)).start());
       fast.join(leader.joinToken(NodeRole.MANAGER), leader.address(), NodeRole.MANAGER);
       TestNodes.awaitState(leader, fast.id(), NodeState.READY);
       JobSchedule yearly =
@@ -55,61 +50,6 @@ class DisagreeingClocksTest {
       await(() -> troubles.get().toString().contains(NO_AGREEMENT), troubles);
       leader.swarm().services().remove("report");
       await(() -> !troubles.get().toString().contains(NO_AGREEMENT), troubles);
-    }
-  }
-
-  /** Real time whose loops, which give the managers their time, are an hour ahead. */
-  private record FastTime(RealTime real) implements Time {
-    @Override
-    public Instant now() {
-      return real.now();
-    }
-
-    @Override
-    public Loop newLoop(String name) {
-      return new FastLoop(real.newLoop(name));
-    }
-
-    @Override
-    public Chance newChance() {
-      return real.newChance();
-    }
-
-    @Override
-    public ThreadFactory newThreads(String name) {
-      return real.newThreads(name);
-    }
-  }
-
-  private record FastLoop(Loop real) implements Loop {
-    @Override
-    public Instant now() {
-      return real.now().plus(AHEAD);
-    }
-
-    @Override
-    public long nanoTime() {
-      return real.nanoTime();
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      real.execute(task);
-    }
-
-    @Override
-    public Timer schedule(Duration delay, Runnable task) {
-      return real.schedule(delay, task);
-    }
-
-    @Override
-    public boolean isCurrent() {
-      return real.isCurrent();
-    }
-
-    @Override
-    public void close() {
-      real.close();
     }
   }
 }

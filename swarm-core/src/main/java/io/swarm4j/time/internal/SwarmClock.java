@@ -110,7 +110,7 @@ public final class SwarmClock implements Loop {
     if (agreed == null) {
       return local;
     }
-    Instant time = MonotonicTime.now(delegate).since(agreed);
+    Instant time = monotonic().since(agreed);
     return differ(time, local) ? time : local;
   }
 
@@ -124,10 +124,10 @@ public final class SwarmClock implements Loop {
   public synchronized void vote(Object manager, Instant reading, Set<?> all) {
     managers.put(manager, read(managers.get(manager), reading));
     managers.keySet().retainAll(all);
-    lastReadings.put(manager, MonotonicTime.now(delegate).originOf(reading));
+    lastReadings.put(manager, monotonic().originOf(reading));
     lastReadings.keySet().retainAll(all);
     managerCount = all.size();
-    votingSince = votingSince == null ? MonotonicTime.now(delegate) : votingSince;
+    votingSince = votingSince == null ? monotonic() : votingSince;
     List<Instant> votes = new ArrayList<>();
     managers.values().forEach(clock -> votes.add(clock.origin()));
     RemoteClock before = leader;
@@ -187,7 +187,7 @@ public final class SwarmClock implements Loop {
   }
 
   private Instant timeOf(Instant clockOrigin, Instant now) {
-    Instant time = MonotonicTime.now(delegate).since(clockOrigin);
+    Instant time = monotonic().since(clockOrigin);
     return differ(time, now) ? time : now;
   }
 
@@ -203,7 +203,7 @@ public final class SwarmClock implements Loop {
     int majority = managerCount / 2 + 1;
     List<Instant> origins = sortedOrigins();
     if (origins.size() < majority) {
-      return MonotonicTime.now(delegate).isBefore(votingSince.plus(FIRST_READINGS))
+      return monotonic().isBefore(votingSince.plus(FIRST_READINGS))
           ? Optional.empty()
           : Optional.of(
               "schedules wait because only "
@@ -231,7 +231,7 @@ public final class SwarmClock implements Loop {
    * required so that a wrong clock cannot become that tie-breaker.
    */
   public synchronized void followOwn(Instant reading) {
-    Instant announced = MonotonicTime.now(delegate).originOf(reading);
+    Instant announced = monotonic().originOf(reading);
     if (2 * sortedOrigins().stream().filter(each -> !differ(each, announced)).count()
         > managerCount) {
       follow(reading);
@@ -292,7 +292,7 @@ public final class SwarmClock implements Loop {
   }
 
   private RemoteClock read(@Nullable RemoteClock known, Instant reading) {
-    MonotonicTime now = MonotonicTime.now(delegate);
+    MonotonicTime now = monotonic();
     Instant seen = now.originOf(reading);
     if (known == null) {
       Instant present = now.originOf(now());
@@ -310,6 +310,15 @@ public final class SwarmClock implements Loop {
       return new RemoteClock(known.origin(), now);
     }
     return now.isBefore(behindSince.plus(SETBACK_DELAY)) ? known : new RemoteClock(seen, null);
+  }
+
+  /**
+   * Reads the monotonic clock from which remote clocks are extrapolated. A test that advances the
+   * time moves the clocks of all its managers, so their estimates must move at once too.
+   */
+  private MonotonicTime monotonic() {
+    MonotonicTime now = MonotonicTime.now(delegate);
+    return delegate instanceof AdvancingLoop loop ? now.plus(loop.advanced()) : now;
   }
 
   private static boolean differ(Instant one, Instant other) {

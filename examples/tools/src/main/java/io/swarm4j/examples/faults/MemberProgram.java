@@ -7,6 +7,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
+import io.swarm4j.time.AdjustableTime;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -53,7 +54,7 @@ final class MemberProgram {
    * </ol>
    */
   public static void main(String[] args) throws IOException {
-    SteppingTime time = new SteppingTime();
+    AdjustableTime time = new AdjustableTime();
     String[] secrets = args[7].split(",");
     SwarmNodeBuilder builder =
         SwarmNode.builder(Path.of(args[0]))
@@ -145,7 +146,7 @@ final class MemberProgram {
     return "OK";
   }
 
-  private static String answer(SwarmNode node, SteppingTime time, String[] words) {
+  private static String answer(SwarmNode node, AdjustableTime time, String[] words) {
     try {
       return switch (words[0]) {
         case "ping" -> "OK";
@@ -157,7 +158,7 @@ final class MemberProgram {
                     .map(Node::hostname)
                     .collect(Collectors.joining(","));
         case "backup" -> "OK " + node.backup(Path.of(words[1]));
-        case "clock" -> done(() -> time.setOffset(Duration.parse(words[1])));
+        case "clock" -> done(() -> time.setSkew(Duration.parse(words[1])));
         case "availability" ->
             done(
                 () ->

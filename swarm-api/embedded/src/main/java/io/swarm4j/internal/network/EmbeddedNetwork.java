@@ -24,7 +24,7 @@ import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.RealTime;
+import io.swarm4j.time.internal.Times;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -188,9 +188,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
    * ever opened.
    */
   private boolean isHeld(Ip address) {
-    return addresses.holds(address)
-        || !nodeNetworks.isEmpty()
-        || !(options.time() instanceof RealTime);
+    return addresses.holds(address) || !nodeNetworks.isEmpty() || !Times.isReal(options.time());
   }
 
   @Override

@@ -17,8 +17,8 @@ import io.swarm4j.process.internal.ProcessExtension;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +69,7 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   public Runtime create(NodeOptions node, Time time, Loop loop) {
     Check.of("Program")
         .that(
-            time instanceof RealTime,
+            Times.isReal(time),
             "time",
             "virtual",
             "real time, because operating system processes cannot run on virtual time")

@@ -22,7 +22,6 @@ import io.swarm4j.model.Placement;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.OffsetTime;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.TestNodes;
 import io.swarm4j.node.internal.SessionCalls;
@@ -47,6 +46,7 @@ import io.swarm4j.store.Store;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.testing.Mounts;
+import io.swarm4j.time.AdjustableTime;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.RealTime;
@@ -335,7 +335,7 @@ class IntrudersTest {
 
   @Test
   void clocksTenMinutesApartDoNotMatter() {
-    Time late = new OffsetTime(Duration.ofMinutes(10), new RealTime());
+    Time late = new AdjustableTime().setSkew(Duration.ofMinutes(10));
     SwarmNode worker = nodes.own(nodes.builder("w1").time(late).start());
 
     worker.join(manager.joinToken(NodeRole.WORKER), manager.address());
