@@ -81,7 +81,7 @@
     <picocli.version>4.7.7</picocli.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
-    <record-builder.version>47</record-builder.version>
+    <record-builder.version>52</record-builder.version>
     <slf4j.version>2.0.20</slf4j.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
