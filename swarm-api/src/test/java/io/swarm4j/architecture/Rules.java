@@ -68,7 +68,9 @@ final class Rules {
         .resideInAPackage("io.swarm4j.model..")
         .should()
         .onlyDependOnClassesThat()
-        .resideInAnyPackage(Modules.all(Modules.packages("model"), JDK_AND_ANNOTATIONS))
+        .resideInAnyPackage(
+            Modules.all(
+                Modules.packages("model"), JDK_AND_ANNOTATIONS, new String[] {"org.slf4j.."}))
         .because("everything else depends on the model");
   }
 

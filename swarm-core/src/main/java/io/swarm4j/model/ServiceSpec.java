@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The desired state of a service: what its tasks run, how many tasks there are, how they are
@@ -255,14 +256,98 @@ public record ServiceSpec(
 
   /**
    * {@return a copy of this spec in replicated mode with the given number of tasks} The default is
-   * one replica. Any other mode, such as a global or job mode, is replaced.
+   * one replica. Any other mode is replaced. Replacing a job mode logs a warning, because the tasks
+   * would then run again each time that they have completed.
    *
    * @param replicas the number of tasks, 0 or more
    * @throws InvalidSpecException if the number is negative, or another setting contradicts the new
    *     mode
    */
   public ServiceSpec withReplicas(int replicas) {
-    return withMode(new ServiceMode.Replicated(replicas));
+    ServiceSpec replicated = withMode(new ServiceMode.Replicated(replicas));
+    if (mode.isJob()) {
+      LoggerFactory.getLogger(ServiceSpec.class)
+          .warn(
+              "withReplicas turns the job {} into a service whose tasks run again and again; to run"
+                  + " several tasks once, call withMode(new ServiceMode.ReplicatedJob({}, {}))",
+              name,
+              replicas,
+              replicas);
+    }
+    return replicated;
+  }
+
+  /**
+   * Returns a copy of this spec as a job that runs on a schedule in UTC. Missed runs are skipped,
+   * and runs do not overlap. See {@link #withSchedule(JobSchedule)} for the mode.
+   *
+   * @param cron a cron expression such as {@code 30 2 * * *}, or a nickname such as {@code @daily}
+   * @return the changed spec
+   * @throws InvalidSpecException if the expression has neither five nor six fields, or the spec has
+   *     an update or rollback policy
+   * @since 0.6.0
+   */
+  public ServiceSpec withSchedule(String cron) {
+    return withSchedule(JobSchedule.of(cron));
+  }
+
+  /**
+   * Returns a copy of this spec as a job that runs on the given schedule. A job keeps its mode and
+   * the rest of its policy. A replicated service becomes a job with one task for each replica, and
+   * a global service becomes a global job.
+   *
+   * @param schedule the schedule
+   * @return the changed spec
+   * @throws InvalidSpecException if the spec has an update or rollback policy
+   * @since 0.6.0
+   */
+  public ServiceSpec withSchedule(JobSchedule schedule) {
+    Check.of("ServiceSpec").present(schedule, "job.schedule").orThrow();
+    ServiceMode asJob =
+        mode instanceof ServiceMode.Replicated some
+            ? new ServiceMode.ReplicatedJob(some.replicas(), some.replicas())
+            : mode.isJob() ? mode : new ServiceMode.GlobalJob();
+    return withMode(asJob).withJob(effectiveJob().withSchedule(schedule));
+  }
+
+  /**
+   * Returns a copy of this spec that replaces a task only after the given outcomes. The rest of the
+   * restart policy is kept. By default, a task is always replaced.
+   *
+   * @param condition the outcomes after which a task is replaced
+   * @return the changed spec
+   * @since 0.6.0
+   */
+  public ServiceSpec withRestart(RestartPolicy.RestartCondition condition) {
+    return withRestart(task.effectiveRestart().withCondition(condition));
+  }
+
+  /**
+   * Returns a copy of this spec with the given restart policy. The default is {@link
+   * RestartPolicy#DEFAULT}.
+   *
+   * @param policy when and how often a task that has ended is replaced
+   * @return the changed spec
+   * @since 0.6.0
+   */
+  public ServiceSpec withRestart(RestartPolicy policy) {
+    return withTask(task.withRestart(policy));
+  }
+
+  /**
+   * Returns a copy of this spec whose tasks are checked with an HTTP request. The timing of an
+   * earlier health check is kept, and is otherwise the default of {@link HealthCheck}.
+   *
+   * @param port the port on which the tasks listen
+   * @param path the request path, such as {@code /health}
+   * @return the changed spec
+   * @throws InvalidSpecException if the port is out of range, or the path does not start with a
+   *     slash
+   * @since 0.6.0
+   */
+  public ServiceSpec withHttpHealthCheck(int port, String path) {
+    HealthCheck timing = Copies.or(task.container().health(), HealthCheck.DISABLED);
+    return withHealthCheck(timing.withProbe(new HealthCheck.Probe.Http(port, path)));
   }
 
   /**
