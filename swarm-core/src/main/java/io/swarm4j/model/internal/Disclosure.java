@@ -119,10 +119,28 @@ public final class Disclosure {
    */
   private static final Pattern SHOWN_KEYS =
       Pattern.compile(
-          "version|services\\.[^.]+\\.(image|ports|expose|depends_on|restart|stop_signal"
+          "version|name|services\\.[^.]+\\.(image|ports|expose|depends_on|restart|stop_signal"
+              + "|container_name|scale|links|external_links|network_mode|profiles|platform"
+              + "|pull_policy|volumes_from|shm_size|mem_limit|memswap_limit|cpus|cap_add|cap_drop"
               + "|stop_grace_period|healthcheck\\.(interval|timeout|retries|start_period"
               + "|start_interval)|deploy\\.(mode|replicas|endpoint_mode|placement|resources"
               + "|restart_policy|update_config|rollback_config))([.\\[].*)?");
+
+  /** Matches the warnings about a compose file that name only keys, and never quote a value. */
+  private static final Pattern ABOUT_KEYS =
+      Pattern.compile(
+          "dropped: (unknown key|the key is misspelled or misplaced|\\w+ is not supported in a swarm"
+              + "|the entry duplicates|the variable has no name|CMD-SHELL takes one).*"
+              + "|a dollar sign that does not start a variable.*");
+
+  /**
+   * Matches a variable that selects a locale or a time zone, as {@code NAME=value}, if the value
+   * has the form of such a name.
+   */
+  private static final Pattern LOCALE_OR_ZONE =
+      Pattern.compile(
+          "(LANG|LANGUAGE|LC_[A-Z]+)=(C|POSIX|[a-z]{2,3}_[A-Z]{2})(\\.(?i:utf-?8|iso-?8859-?\\d+))?"
+              + "|(PG)?TZ=(UTC|(Africa|America|Asia|Atlantic|Australia|Etc|Europe|Pacific)/[A-Za-z_/]+)");
 
   /**
    * Matches well-known phrases in the error messages of runtimes. These phrases contain nothing
@@ -193,6 +211,11 @@ public final class Disclosure {
     return shows(field) || isIn(QUOTED_IN_TASK_ERRORS, field);
   }
 
+  /** Returns whether the value of an environment variable may appear in a task's error message. */
+  static boolean quotesVariable(String name, String value) {
+    return LOCALE_OR_ZONE.matcher(name + "=" + value).matches();
+  }
+
   private static boolean isIn(Set<String> list, RecordComponent field) {
     String type = field.getDeclaringRecord().getSimpleName();
     return list.contains(type) || list.contains(type + "." + field.getName());
@@ -210,19 +233,20 @@ public final class Disclosure {
    * Redacts a warning about a compose file, so that users other than the one who deploys the file
    * may see it.
    *
-   * <p>The message is returned unchanged if the value of the compose key at {@code path} is safe to
-   * show. Otherwise only the category of the warning remains. Even the name of an unset variable is
-   * hidden, because it may be part of a password that contains a dollar sign.
+   * <p>The message is returned unchanged if it quotes no value, or if the value of the compose key
+   * at {@code path} is safe to show. Otherwise only the category of the warning remains. Even the
+   * name of an unset variable is hidden, because it may be part of a password that contains a
+   * dollar sign.
    */
   public static String warningAt(String path, String message) {
-    if (showsComposeKey(path)) {
+    if (showsComposeKey(path) || ABOUT_KEYS.matcher(message).matches()) {
       return message;
     }
     String kind =
         message.startsWith("dropped")
             ? "dropped"
             : message.startsWith("variable ") ? "a variable has no value" : "may be a mistake";
-    return kind + "; details are shown only to the client that deploys";
+    return kind + "; the details could reveal a password, so only the deployment's result has them";
   }
 
   /**

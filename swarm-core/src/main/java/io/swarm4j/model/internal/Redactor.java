@@ -162,6 +162,9 @@ public final class Redactor {
    * complete value is hidden, and so are the parts of it that look like secrets.
    */
   public Redactor hideValue(String name, String value) {
+    if (Disclosure.quotesVariable(name.substring(name.lastIndexOf('.') + 1), value)) {
+      return this;
+    }
     List<String> credentials =
         LikelySecrets.suggestsSecret(name) ? List.of(value) : LikelySecrets.credentials(value);
     credentials.forEach(credential -> hideCredential(name, credential));
