@@ -158,7 +158,8 @@ public interface Jobs {
 
   /**
    * Waits until a run has ended or the timeout expires. A timeout does not cause an exception, so
-   * check the state of the returned run.
+   * check the state of the returned run. The message of a run that is still active names the last
+   * error of its tasks.
    *
    * @param job the id, name or unique id prefix of the job
    * @param iteration the number of the run

@@ -175,7 +175,8 @@ public interface Nodes {
   }
 
   /**
-   * Waits until all tasks have left a drained node.
+   * Waits until all tasks have left a drained node. If the timeout expires, a warning in the log
+   * says what each remaining task waits for, as {@link #drainProgress} does.
    *
    * @param node the id, host name or unique id prefix of the node
    * @param timeout how long to wait

@@ -94,7 +94,8 @@ public interface Rebalance {
   Optional<Rebalancing> last();
 
   /**
-   * Waits until no rebalancing is in progress.
+   * Waits until no rebalancing is in progress. If the timeout expires, a warning in the log names
+   * the problems of the services.
    *
    * @param timeout how long to wait
    * @return true if no rebalancing is in progress, or false if the timeout has expired

@@ -411,7 +411,8 @@ public interface Services {
   /**
    * Returns an address at which clients can reach a published TCP port of a service, such as {@code
    * http://127.1.0.2:8080}. The address belongs to a node that is ready. For a port in host mode,
-   * it belongs to the node of a running task.
+   * it belongs to the node of a running task. A simulated swarm opens no ports, so it returns a
+   * host below {@code .invalid}.
    *
    * @param service the id or name of the service; the stack's prefix may be omitted if only one
    *     stack has such a service. A slot such as {@code web.2} selects the current task of that
@@ -560,6 +561,21 @@ public interface Services {
   default CompletionStage<Convergence.Converged> awaitConvergedAsync(
       String service, Duration timeout) {
     return awaitAsync(service, timeout).thenApply(outcome -> converged(service, outcome));
+  }
+
+  /**
+   * Waits until all tasks of a service have exited successfully, such as those of a service that
+   * seeds a database. For a job, this is the same as {@link #awaitConverged}.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param timeout how long to wait
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws io.swarm4j.model.ConflictException if the service has failed, still runs after the
+   *     timeout, or always restarts its tasks; the message has the last error of its tasks
+   * @since 0.6.0
+   */
+  default void awaitCompleted(String service, Duration timeout) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
   }
 
   private static Convergence.Converged converged(String service, Convergence outcome) {

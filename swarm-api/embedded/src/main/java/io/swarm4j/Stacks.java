@@ -170,6 +170,10 @@ public interface Stacks {
    * service can no longer converge, the wait ends early. The other services then get a few more
    * seconds before they are reported as timed out.
    *
+   * <p>In a file for {@code docker compose}, a service that only calls a client such as {@code
+   * psql} has converged when it has completed. To wait for the end of any other service, use {@link
+   * Services#awaitCompleted}.
+   *
    * @param name the name of the stack
    * @param timeout how long to wait
    * @return the outcome for each service

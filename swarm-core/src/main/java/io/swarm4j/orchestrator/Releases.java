@@ -228,7 +228,7 @@ final class Releases {
               + service.name()
               + "\" or \"swarm4j abort "
               + service.name()
-              + "\"");
+              + "\"; in Java, call services().promote or abort");
       return;
     }
     boolean tooShort = !ready.isEmpty() && healthy.compareTo(MIN_HEALTHY) < 0;

@@ -186,7 +186,10 @@ final class ReadContext {
                   warn(
                       at.mark(),
                       at.path(),
-                      "variable " + unset + " is not set; it is replaced by an empty string"),
+                      "variable "
+                          + unset
+                          + " is not set; it is replaced by an empty string"
+                          + whereValuesComeFrom()),
               () -> loneDollar(at));
       if (!text.equals(raw)) {
         recordVariablesToRedact(at, raw);
@@ -197,9 +200,22 @@ final class ReadContext {
       at.fault(Code.INVALID, "", String.valueOf(tooLong.getMessage()));
       throw exception();
     } catch (IllegalArgumentException malformed) {
-      at.fault(Code.INVALID, raw, "'" + Value.shorten(raw) + "': " + malformed.getMessage());
+      String problem = String.valueOf(malformed.getMessage());
+      String advice = problem.startsWith("variable ") ? whereValuesComeFrom() : "";
+      at.fault(Code.INVALID, raw, "'" + Value.shorten(raw) + "': " + problem + advice);
       return null;
     }
+  }
+
+  /**
+   * Returns a remark for a message about a missing variable, if the caller has passed no variables.
+   * Such a caller may expect that the environment of the process is read.
+   */
+  private String whereValuesComeFrom() {
+    return options.environment().isEmpty() && !options.selfContained()
+        ? " (values come from ComposeOptions.environment and the file .env; to use those of this"
+            + " process, pass System.getenv())"
+        : "";
   }
 
   /**

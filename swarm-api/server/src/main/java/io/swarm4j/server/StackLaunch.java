@@ -5,6 +5,7 @@ import io.swarm4j.StackConvergence;
 import io.swarm4j.Stacks;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.Stack;
+import io.swarm4j.internal.api.StacksApi;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.internal.Printable;
@@ -34,7 +35,7 @@ public record StackLaunch(
   public StackConvergence deploy(Stack stack) {
     stack.warnings().forEach(warning -> print("warning: " + warning));
     long start = System.nanoTime();
-    Stacks.Deployment done = swarm.stacks().deploy(stack);
+    Stacks.Deployment done = ((StacksApi) swarm.stacks()).deployWithoutLog(stack);
     done.created().forEach(name -> out.println("created " + name));
     done.warnings().stream()
         .skip(stack.warnings().size())

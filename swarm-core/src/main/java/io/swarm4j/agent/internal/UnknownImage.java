@@ -19,7 +19,8 @@ public final class UnknownImage {
             + image
             + " (registered: "
             + known
-            + "); register Java code or a Program for it, add a stand-in, or leave the service out";
+            + "); register Java code or a Program for it, add a stand-in, or leave the service out."
+            + " To run it as a container, add the DockerRuntime of the artifact swarm-docker";
     return new TaskFailure(new Reason.Image(image, text), text);
   }
 }

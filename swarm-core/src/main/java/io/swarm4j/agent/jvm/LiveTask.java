@@ -158,7 +158,7 @@ final class LiveTask implements JvmTask {
         return new Exit(TERMINATED, false, "");
       }
       failure.printStackTrace(err());
-      return new Exit(1, false, failure.toString());
+      return new Exit(1, false, failure + Remedies.of(failure));
     }
   }
 

@@ -2,6 +2,7 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.internal.LabelWarnings;
 import io.swarm4j.model.Constraint;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.Node;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReferenceWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(ReferenceWarnings.class);
+
+  /** Matches the start of an absolute path of Linux or Windows, or of a template. */
+  private static final Pattern ABSOLUTE = Pattern.compile("[/\\\\{]|[A-Za-z]:");
 
   private ReferenceWarnings() {}
 
@@ -72,6 +77,15 @@ public final class ReferenceWarnings {
     String writers = SecondWriters.warning(spec);
     if (!writers.isEmpty()) {
       warnings.add(spec.name() + ": " + writers);
+    }
+    for (Mount mount : spec.task().container().mounts()) {
+      if (!ABSOLUTE.matcher(mount.target()).lookingAt()) {
+        warnings.add(
+            spec.name()
+                + ": the mount target "
+                + mount.target()
+                + " is relative, which a container rejects; write an absolute path");
+      }
     }
     for (Map.Entry<String, String> label : new TreeMap<>(spec.labels()).entrySet()) {
       if (needsUserSpace(label) && usesKernelDataPlane(state)) {

@@ -427,6 +427,10 @@ final class JobCall {
 
   private void giveUp(Duration timeout) {
     String why = iteration > 0 ? name() + " has not ended, and is cancelled" : obstacle;
+    View view = host.known();
+    Service present = submission.job(view);
+    String problem = present == null ? "" : JobsApi.lastProblem(host, view, present, iteration);
+    why += problem.isEmpty() ? "" : "; " + problem;
     if (result.completeExceptionally(
         new UnavailableException("no result of job " + job + " within " + timeout + ": " + why))) {
       context.abandon();

@@ -14,17 +14,24 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.JobWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.TaskErrors;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Jobs} as transactions on the leader. */
@@ -173,8 +180,39 @@ public record JobsApi(Host host) implements Jobs {
             inTime -> {
               Service now = host.known().service(service.id());
               JobRun latest = now == null || now.job() == null ? null : now.job().run(iteration);
-              return latest == null ? known : latest;
+              if (now == null || latest == null || !latest.isActive()) {
+                return latest == null ? known : latest;
+              }
+              String problem = lastProblem(host, host.known(), now, iteration);
+              return problem.isEmpty() ? latest : latest.withMessage(problem);
             });
+  }
+
+  /**
+   * Explains why a run of a job has not ended, for a wait that has timed out. The result is the
+   * last error of the run's tasks, or else the reason why they wait, or else an empty string.
+   *
+   * @param iteration the number of the run, or 0 for all active runs
+   */
+  static String lastProblem(Host host, View view, Service job, int iteration) {
+    Set<Integer> runs =
+        iteration > 0 || job.job() == null
+            ? Set.of(iteration)
+            : job.job().active().stream().map(JobRun::iteration).collect(Collectors.toSet());
+    List<Task> tasks =
+        view.tasksOf(job.id()).stream().filter(task -> runs.contains(task.iteration())).toList();
+    Set<TaskId> ids = tasks.stream().map(Task::id).collect(Collectors.toSet());
+    return tasks.stream()
+        .filter(task -> TaskEnds.isOwnFailure(task) && !task.status().err().isEmpty())
+        .max(Comparator.comparingLong(Task::generation))
+        .map(task -> "the last error was: " + TaskErrors.forInspection(view, task).err())
+        .orElseGet(
+            () ->
+                host.convergenceOf(view, job, Duration.ZERO).account(job).problems().stream()
+                    .filter(problem -> problem.task() == null || ids.contains(problem.task()))
+                    .map(Object::toString)
+                    .findFirst()
+                    .orElse(""));
   }
 
   private static boolean isActive(View view, ServiceId id, int iteration) {

@@ -40,11 +40,22 @@ final class Lookup {
     if (meant != null) {
       return meant; // The id or name matched, so skip the scan of all services.
     }
-    return find(
-        "service",
-        key,
-        state.services().stream().filter(service -> !service.isRemoved()).toList(),
-        Service::name);
+    try {
+      return find(
+          "service",
+          key,
+          state.services().stream().filter(service -> !service.isRemoved()).toList(),
+          Service::name);
+    } catch (NotFoundException missing) {
+      List<String> inStacks =
+          ServiceNames.matching(state, key).stream().map(Service::name).sorted().toList();
+      throw inStacks.isEmpty()
+          ? missing
+          : new NotFoundException(
+              missing.getMessage()
+                  + "; the service of a stack has the stack's prefix, so write "
+                  + String.join(" or ", inStacks));
+    }
   }
 
   /**

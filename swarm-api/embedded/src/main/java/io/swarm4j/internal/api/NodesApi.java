@@ -37,12 +37,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@link Nodes}. Node objects are changed in transactions on the leader, and nodes in
  * this JVM are started and halted directly.
  */
 public record NodesApi(Host host) implements Nodes {
+  private static final Logger LOG = LoggerFactory.getLogger(NodesApi.class);
   private static final Duration JOIN_LIMIT = Duration.ofSeconds(30);
 
   @Override
@@ -167,7 +170,7 @@ public record NodesApi(Host host) implements Nodes {
   public boolean awaitDrained(String node, Duration timeout) {
     NodeId id = get(node).id();
     host.watches().await(view -> isOver(view, id), timeout);
-    return isEmptied(host.view(), id);
+    return reportDrain(host.view(), id);
   }
 
   @Override
@@ -175,7 +178,17 @@ public record NodesApi(Host host) implements Nodes {
     NodeId id = get(node).id();
     return host.watches()
         .awaitAsync(view -> isOver(view, id), timeout)
-        .thenApply(inTime -> isEmptied(host.known(), id));
+        .thenApply(inTime -> reportDrain(host.known(), id));
+  }
+
+  /** Returns whether the node has been emptied. If not, logs what its tasks are waiting for. */
+  private boolean reportDrain(View view, NodeId id) {
+    Node node = view.node(id);
+    if (node != null && !isOver(view, id)) {
+      progress(view, node)
+          .ifPresent(progress -> LOG.warn("the wait for a drain has timed out; {}", progress));
+    }
+    return isEmptied(view, id);
   }
 
   private static boolean isOver(View view, NodeId id) {

@@ -8,6 +8,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,7 @@ final class OutcomeWait {
   private final Host host;
   private final Loop loop;
   private final List<ServiceId> services;
+  private final Set<ServiceId> toComplete;
   private final Duration timeout;
   private final Duration steady;
   private final CompletableFuture<Map<ServiceId, Convergence>> result = new CompletableFuture<>();
@@ -67,12 +70,14 @@ final class OutcomeWait {
   private OutcomeWait(
       Host host,
       List<ServiceId> services,
+      Set<ServiceId> toComplete,
       Duration timeout,
       Duration steady,
       @Nullable DeadEnd deadEnd) {
     this.host = host;
     this.loop = host.watches().loop();
     this.services = services;
+    this.toComplete = toComplete;
     this.deadEnd = deadEnd;
     this.start = MonotonicTime.now(loop);
     this.timeout = Objects.requireNonNull(timeout, "timeout");
@@ -83,6 +88,7 @@ final class OutcomeWait {
    * Starts waiting until the services converge, which means that their tasks match their specs and
    * are ready.
    *
+   * @param toComplete the services that have converged only when their tasks have exited
    * @param steady how long a task must have been running before it counts as running
    * @param deadEnd a detector that ends the wait early if the services cannot converge, or null to
    *     wait until the timeout
@@ -92,10 +98,11 @@ final class OutcomeWait {
   static CompletionStage<Map<ServiceId, Convergence>> begin(
       Host host,
       List<ServiceId> services,
+      Set<ServiceId> toComplete,
       Duration timeout,
       Duration steady,
       @Nullable DeadEnd deadEnd) {
-    OutcomeWait wait = new OutcomeWait(host, services, timeout, steady, deadEnd);
+    OutcomeWait wait = new OutcomeWait(host, services, toComplete, timeout, steady, deadEnd);
     host.watches().untilClosed(wait.result);
     wait.loop.execute(wait::begin);
     return wait.result;
@@ -148,6 +155,18 @@ final class OutcomeWait {
     return host.convergenceOf(view, view.service(id), steady);
   }
 
+  private @Nullable Convergence judge(View view, ServiceId id) {
+    Convergence outcome = convergenceOf(view, id).judge(id);
+    return hasYetToComplete(outcome) ? null : outcome;
+  }
+
+  private boolean hasYetToComplete(@Nullable Convergence outcome) {
+    return outcome instanceof Convergence.Converged converged
+        && toComplete.contains(converged.service().id())
+        && !converged.service().spec().mode().isJob()
+        && converged.tasks() > 0;
+  }
+
   private void check() {
     if (confirming || result.isDone()) {
       return;
@@ -168,7 +187,7 @@ final class OutcomeWait {
     MonotonicTime now = MonotonicTime.now(loop);
     if (deadEnd != null
         && host.state().isLed()
-        && deadEnd.isReached(view, id -> convergenceOf(view, id).judge(id), now)) {
+        && deadEnd.isReached(view, id -> judge(view, id), now)) {
       giveUp(start.until(now));
       return;
     }
@@ -200,7 +219,7 @@ final class OutcomeWait {
     }
     Map<ServiceId, Convergence> outcomes = new LinkedHashMap<>();
     for (ServiceId id : services) {
-      Convergence outcome = convergenceOf(view, id).judge(id);
+      Convergence outcome = judge(view, id);
       if (outcome == null || outcome instanceof Convergence.TimedOut) {
         // Keeps waiting, because the service is still changing or waits for a paused node, which
         // may be reactivated before the timeout.
@@ -244,7 +263,13 @@ final class OutcomeWait {
       Convergences present = convergenceOf(view, id);
       Convergence outcome =
           host.state().isLed() ? present.judge(id) : present.leaderless(id, waited);
-      if (outcome instanceof Convergence.TimedOut blocked) {
+      if (hasYetToComplete(outcome) && outcome instanceof Convergence.Converged running) {
+        String text = "it still runs, but is expected to complete; check its log, or wait longer";
+        Convergence.Problem problem =
+            new Convergence.Problem(null, running.service().name(), TaskState.RUNNING, null, text);
+        outcome =
+            new Convergence.TimedOut(waited, running.tasks(), running.tasks(), List.of(problem));
+      } else if (outcome instanceof Convergence.TimedOut blocked) {
         outcome =
             new Convergence.TimedOut(
                 waited, blocked.running(), blocked.wanted(), blocked.problems());

@@ -9,12 +9,17 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Rebalancing;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Implements {@link Rebalance} as transactions on the leader. */
 public record RebalanceApi(Host host) implements Rebalance {
+  private static final Logger LOG = LoggerFactory.getLogger(RebalanceApi.class);
 
   @Override
   public RebalancePlan plan() {
@@ -93,12 +98,36 @@ public record RebalanceApi(Host host) implements Rebalance {
 
   @Override
   public boolean await(Duration timeout) {
-    return host.watches().await(view -> !isUnderWay(view), timeout);
+    return report(host.watches().await(view -> !isUnderWay(view), timeout));
   }
 
   @Override
   public CompletionStage<Boolean> awaitAsync(Duration timeout) {
-    return host.watches().awaitAsync(view -> !isUnderWay(view), timeout);
+    return host.watches().awaitAsync(view -> !isUnderWay(view), timeout).thenApply(this::report);
+  }
+
+  /** Logs the problems of the services if a wait has timed out, and returns its result. */
+  private boolean report(boolean ended) {
+    if (!ended) {
+      View view = host.known();
+      List<String> problems =
+          view.services().stream()
+              .filter(service -> !service.isRemoved())
+              .flatMap(
+                  service ->
+                      host
+                          .convergenceOf(view, service, Duration.ZERO)
+                          .account(service)
+                          .problems()
+                          .stream())
+              .limit(5)
+              .map(Object::toString)
+              .toList();
+      LOG.warn(
+          "the wait for the rebalancing has timed out; {}",
+          problems.isEmpty() ? "tasks are still moving" : String.join("; ", problems));
+    }
+    return ended;
   }
 
   private static boolean isUnderWay(State state) {

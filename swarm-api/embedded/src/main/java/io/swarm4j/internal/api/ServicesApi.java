@@ -20,6 +20,7 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
@@ -35,13 +36,16 @@ import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.stream.LogSource;
 import io.swarm4j.time.Ids;
+import io.swarm4j.time.VirtualTime;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -423,7 +427,11 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
             Confinement.whole(view),
             Lookup.serviceOfAnyStack(view, task == null ? service : task.serviceId().toString()),
             host.nodes().nodeAddresses().keySet());
-    return task == null ? ports.uri(port) : ports.uri(task, port, host.network());
+    URI uri = task == null ? ports.uri(port) : ports.uri(task, port, host.network());
+    // The address of a simulated node could belong to a real machine.
+    return host.options().time() instanceof VirtualTime
+        ? URI.create("http://simulated-swarm-opens-no-ports.invalid:" + uri.getPort())
+        : uri;
   }
 
   @Override
@@ -467,8 +475,31 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
     host.watches().requireOpen();
     ServiceId id = get(service).id();
     return host.forUsers(
-        OutcomeWait.begin(host, List.of(id), timeout, steady, null)
+        OutcomeWait.begin(host, List.of(id), Set.of(), timeout, steady, null)
             .thenApply(outcomes -> Objects.requireNonNull(outcomes.get(id))));
+  }
+
+  @Override
+  public void awaitCompleted(String service, Duration timeout) {
+    host.watches().requireOpen();
+    Service found = get(service);
+    if (!found.spec().mode().isJob()
+        && found.spec().task().effectiveRestart().condition() == RestartCondition.ANY) {
+      throw new ConflictException(
+          "service "
+              + found.name()
+              + " never completes, because its tasks are always restarted; set its restart"
+              + " condition to none or on-failure, or make it a job");
+    }
+    ServiceId id = found.id();
+    CompletionStage<Map<ServiceId, Convergence>> outcomes =
+        host.forUsers(
+            OutcomeWait.begin(host, List.of(id), Set.of(id), timeout, Duration.ZERO, null));
+    Convergence outcome =
+        Objects.requireNonNull(host.waiting().join(outcomes, timeout.plusSeconds(10)).get(id));
+    if (!outcome.isConverged()) {
+      throw new ConflictException("service " + found.name() + " has not completed: " + outcome);
+    }
   }
 
   @Override

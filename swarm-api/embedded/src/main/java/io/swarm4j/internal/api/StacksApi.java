@@ -26,8 +26,10 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Durations;
+import io.swarm4j.model.internal.Printable;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.stream.LogSource;
@@ -37,13 +39,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@link Stacks}.
@@ -54,6 +62,7 @@ import org.jspecify.annotations.Nullable;
  * and is thread-safe.
  */
 public record StacksApi(Host host) implements Stacks {
+  private static final Logger LOG = LoggerFactory.getLogger(Stacks.class);
   private static final Duration REMOVAL_LIMIT = Duration.ofMinutes(1);
 
   @Override
@@ -122,6 +131,18 @@ public record StacksApi(Host host) implements Stacks {
 
   @Override
   public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
+    String name = host.isTenant() ? host.scope() + "/" + stack.name() : stack.name();
+    return deployAsync(
+        stack, leftovers, warning -> LOG.warn("stack={}: {}", name, Printable.line(warning)));
+  }
+
+  /** Deploys a stack without logging its warnings, for a command that prints them itself. */
+  public Deployment deployWithoutLog(Stack stack) {
+    return host.join(deployAsync(stack, Leftovers.KEEP, warning -> {}));
+  }
+
+  private CompletionStage<Deployment> deployAsync(
+      Stack stack, Leftovers leftovers, Consumer<String> log) {
     return host.call(
         context ->
             ImagePins.resolve(
@@ -131,15 +152,20 @@ public record StacksApi(Host host) implements Stacks {
                         host.submit(
                             context,
                             tx -> deployment(tx, stack, stack.services(), pins).run(leftovers)))
-                .thenApply(done -> withWarnings(done, stack)));
+                .thenApply(done -> withWarnings(done, stack, log)));
   }
 
-  private Deployment withWarnings(Deployment done, Stack stack) {
+  private Deployment withWarnings(Deployment done, Stack stack, Consumer<String> log) {
     List<String> ofSwarm = new ArrayList<>(done.warnings());
     stack
         .services()
         .forEach(service -> ofSwarm.addAll(ReferenceWarnings.of(host.known(), service)));
-    host.stackWarnings().put(stack.name(), texts(stack, StacksApi::summary, ofSwarm));
+    boolean ofTest =
+        stack.services().stream()
+            .anyMatch(each -> each.labels().containsKey(Disclosure.TEST_LABEL));
+    List<String> shown = texts(stack, ofTest ? warning -> warning : StacksApi::summary, ofSwarm);
+    shown.forEach(log);
+    host.stackWarnings().put(stack.name(), shown);
     return new Deployment(
         done.created(),
         done.updated(),
@@ -192,10 +218,28 @@ public record StacksApi(Host host) implements Stacks {
               + removal.stack()
               + " have not ended within "
               + Durations.rounded(REMOVAL_LIMIT)
-              + "; remove the stack again to continue");
+              + " ("
+              + remainingTasks(removal)
+              + "); remove the stack again to continue");
     }
     host.stackWarnings().remove(removal.stack());
     return host.submit(context, removal::finish);
+  }
+
+  private String remainingTasks(StackRemoval removal) {
+    View view = host.known();
+    return removal.services().stream()
+        .flatMap(service -> view.tasksOf(service.id()).stream())
+        .limit(5)
+        .map(
+            task ->
+                (view.nameOf(task)
+                        + " is "
+                        + task.state().name().toLowerCase(Locale.ROOT)
+                        + " "
+                        + TaskErrors.forExplanation(view, task).err())
+                    .strip())
+        .collect(Collectors.joining(", "));
   }
 
   /**
@@ -264,8 +308,14 @@ public record StacksApi(Host host) implements Stacks {
       throw NotFoundException.of("stack", name);
     }
     List<ServiceId> ids = services.stream().map(Service::id).toList();
+    Set<ServiceId> oneShots =
+        services.stream()
+            .filter(service -> OneShots.includes(host, service.spec()))
+            .map(Service::id)
+            .collect(Collectors.toSet());
     return host.forUsers(
-        OutcomeWait.begin(host, ids, timeout, Tally.DEFAULT_STEADY_TIME, new DeadEnd(host, ids))
+        OutcomeWait.begin(
+                host, ids, oneShots, timeout, Tally.DEFAULT_STEADY_TIME, new DeadEnd(host, ids))
             .thenApply(outcomes -> named(services, outcomes)));
   }
 

@@ -28,6 +28,7 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.Printable;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Footprint;
 import io.swarm4j.store.internal.HeapShare;
@@ -38,6 +39,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Serves {@code /services}: lists, creates, inspects, updates and removes services.
@@ -50,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * limit memory use, lists for tenants and very large lists bypass the cache and are streamed.
  */
 public final class ServiceRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceRoutes.class);
+  private static final int MAX_LOGGED_WARNINGS = 20;
+
   private static final long MAX_CACHED = HeapShare.of(32, 1 << 20, Long.MAX_VALUE);
 
   private final Access access;
@@ -136,7 +142,14 @@ public final class ServiceRoutes {
     }
   }
 
+  /**
+   * Returns the warnings about a spec that was stored. Only those about the request's JSON are
+   * logged here, because the swarm has logged the others.
+   */
   private List<String> warnings(Fields body, ServiceSpec spec) {
+    body.warnings().stream()
+        .limit(MAX_LOGGED_WARNINGS)
+        .forEach(warning -> LOG.warn("{}: {}", spec.name(), Printable.line(warning)));
     return Stream.of(body.warnings(), LabelWarnings.of(spec), settingWarnings(spec))
         .flatMap(List::stream)
         .toList();
@@ -235,7 +248,15 @@ public final class ServiceRoutes {
    */
   private static Service find(Swarm swarm, Call call) {
     String reference = call.variable("id");
-    Service found = swarm.services().get(reference);
+    Service found;
+    try {
+      found = swarm.services().get(reference);
+    } catch (NotFoundException missing) {
+      // Docker's clients depend on the exact message, so it must have no suggestion.
+      throw String.valueOf(missing.getMessage()).startsWith("service ")
+          ? NotFoundException.of("service", reference)
+          : missing;
+    }
     if (GuestServices.isGuest(found.spec())
         || !Access.matchesReference(reference, found.name(), found.id())) {
       throw NotFoundException.of("service", reference);
