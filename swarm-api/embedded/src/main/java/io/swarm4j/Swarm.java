@@ -11,6 +11,7 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.SwarmOptionsBuilder;
+import io.swarm4j.internal.admission.QuotaReport;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.api.ConfigsApi;
 import io.swarm4j.internal.api.DoctorApi;
@@ -165,6 +166,17 @@ public final class Swarm implements AutoCloseable {
    */
   public Scopes scopes() {
     return new ScopesApi(engine.requireOperator("scopes"), Swarm::new);
+  }
+
+  /**
+   * Returns how much of each quota is used. A tenant gets the limits of its own scope. The operator
+   * gets the quotas by label, followed by the limits of all scopes.
+   *
+   * @return one entry for each limited resource of each quota
+   * @since 0.6.0
+   */
+  public List<QuotaUse> quotas() {
+    return QuotaReport.of(engine);
   }
 
   /** {@return the API for creating, updating, inspecting and removing services} */

@@ -61,9 +61,9 @@ class ScopeWalkTest {
     confined(Swarm.class, "portProblems scope time view watch watchEvents watchInBatches");
     confined(Services.class, "apply await awaitConverged create explain get health image list");
     confined(Services.class, "logs plan remove rollback rollbackTo scale tasks update uri");
-    confined(Services.class, "abort promote");
+    confined(Services.class, "abort awaitCompleted promote");
     confined(Tasks.class, "attach exec explain get kill list logs signal stop");
-    confined(Swarm.class, "usage");
+    confined(Swarm.class, "quotas usage");
     confined(Services.class, "connect usage");
     confined(Tasks.class, "usage");
     confined(Jobs.class, "await call cancel next result run runs");

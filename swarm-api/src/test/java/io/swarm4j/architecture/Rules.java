@@ -232,12 +232,12 @@ final class Rules {
   static ArchRule fewClassesLookBeyondAScope() {
     return CompositeArchRule.of(
             onlyCall(
-                "RequestReceipts|ScopedAccess|AdmissionChain|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|StoryPlatform|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
+                "RequestReceipts|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|StoryPlatform|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
                 Confinement.class,
                 "whole"))
         .and(
             onlyCall(
-                "Host|Registers|ControllerHost|Draft|NetworksApi|StoryPlatform",
+                "Host|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|StoryPlatform",
                 Host.class,
                 "whole"))
         .because("a new caller needs a review, and a row in ScopeWalkTest");

@@ -125,6 +125,7 @@ class TenantWalkTest {
       OPERATOR   POST /swarm/unlock
       READ       GET /swarm4j/releases
       READ       GET /swarm4j/releases/traefik
+      READ       GET /swarm4j/quotas
       READ       GET /swarm4j/explain
       READ       GET /swarm4j/explain/{name}
       DEPLOY     POST /swarm4j/services/{name}/promote

@@ -224,6 +224,10 @@ public final class AdmissionChain implements AutoCloseable {
     return !hooks.isEmpty();
   }
 
+  StoredBytes storedBytes() {
+    return bytes;
+  }
+
   private <T> T withinQuotas(Transaction tx, Supplier<T> request) {
     StoreTransaction whole = AdmissionRun.whole(tx);
     int start = whole.size();

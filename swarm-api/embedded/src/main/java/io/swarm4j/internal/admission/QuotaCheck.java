@@ -1,16 +1,20 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.QuotaUse;
 import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Quota;
 import io.swarm4j.model.Resources;
+import io.swarm4j.model.ScopeQuota.Resource;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.store.State;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongFunction;
@@ -64,7 +68,7 @@ public final class QuotaCheck {
       if (quota.covers(spec)) {
         Demand own = asked(spec);
         Demand before = present != null && quota.covers(present) ? asked(present) : Demand.NONE;
-        Demand others = others(quota, spec);
+        Demand others = others(quota, key(spec));
         Limits limits = new Limits(check, quota);
         limits.checkLimit(quota.tasks(), own.tasks, before.tasks, others.tasks, count("task"));
         limits.checkLimit(quota.nanoCpus(), own.cpus, before.cpus, others.cpus, Amounts::cpus);
@@ -102,7 +106,22 @@ public final class QuotaCheck {
     }
   }
 
-  private Demand others(Quota quota, ServiceSpec spec) {
+  /** Returns how much of each limit of the quotas by label is used. */
+  List<QuotaUse> uses() {
+    List<QuotaUse> uses = new ArrayList<>();
+    for (Quota quota : state.cluster().spec().quotas()) {
+      Demand all = others(quota, "");
+      String label = quota.label() + "=" + quota.value();
+      uses.add(new QuotaUse("", label, Resource.CPU, all.cpus, quota.nanoCpus()));
+      uses.add(new QuotaUse("", label, Resource.MEMORY, all.memory, quota.memoryBytes()));
+      uses.add(new QuotaUse("", label, Resource.TASKS, all.tasks, quota.tasks()));
+      uses.add(new QuotaUse("", label, Resource.PORTS, all.ports, quota.ports()));
+    }
+    uses.removeIf(use -> use.limit() == 0);
+    return uses;
+  }
+
+  private Demand others(Quota quota, String exceptKey) {
     Map<String, ServiceSpec> specs = new LinkedHashMap<>();
     for (Service service : state.services()) {
       if (!service.isRemoved()) {
@@ -110,7 +129,7 @@ public final class QuotaCheck {
       }
     }
     together.forEach(other -> specs.put(key(other), other));
-    specs.remove(key(spec));
+    specs.remove(exceptKey);
     return specs.values().stream()
         .filter(quota::covers)
         .map(this::asked)

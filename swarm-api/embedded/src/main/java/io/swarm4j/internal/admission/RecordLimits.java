@@ -30,13 +30,17 @@ public final class RecordLimits {
         scope == null
             ? MAX_RECORDS
             : scope.quota().limit(ScopeQuota.Resource.RECORDS).orElse(MAX_RECORDS);
-    Check.of("quota")
-        .that(
-            before != null || quota >= MAX_RECORDS || state.recordCount() < quota,
-            "records",
-            (state.recordCount() + 1) + " records",
-            "at most " + quota + ", the quota of scope " + record.scope() + "; remove some first")
-        .orThrow();
+    QuotaFaults.orThrow(
+        Check.of("quota")
+            .that(
+                before != null || quota >= MAX_RECORDS || state.recordCount() < quota,
+                "records",
+                (state.recordCount() + 1) + " records",
+                "at most "
+                    + quota
+                    + ", the quota of scope "
+                    + record.scope()
+                    + "; remove some first"));
     String named = record.kind() + " " + record.name();
     Check.of("Record")
         .that(

@@ -69,6 +69,11 @@ final class ScopeQuotas {
     }
   }
 
+  /** Returns the current usage of a scope, as the check of a request would count it. */
+  static QuotaUsage usage(State whole, Scope scope) {
+    return new QuotaUsage(whole, new ScopeQuotas(whole, scope, List.of()).members(Change::after));
+  }
+
   private void check() {
     for (Change change : changes) {
       if (change.after() instanceof Service service && !service.isRemoved()) {
@@ -82,7 +87,7 @@ final class ScopeQuotas {
       limits.forEach(
           (resource, most) -> checkLimit(resource, most, before.of(resource), after.of(resource)));
     }
-    check.orThrow();
+    QuotaFaults.orThrow(check);
   }
 
   private void checkLimit(Resource resource, long most, long before, long after) {

@@ -105,7 +105,7 @@ public final class SpecValidator {
           ConflictException.Kind.EXISTS,
           "name conflicts with an existing object: service " + taken.name() + " already exists");
     }
-    references(spec, null, null).orThrow();
+    QuotaFaults.orThrow(references(spec, null, null));
     return spec;
   }
 
@@ -117,8 +117,11 @@ public final class SpecValidator {
   public ServiceSpec changedService(Service service, ServiceSpec wanted) {
     ServiceSpec spec = AdmissionRun.admitted(state, service, wanted);
     requireChangeable(service, spec);
-    LabelWarnings.log(service.spec(), spec);
-    ReferenceWarnings.logNewSettings(state, service.spec(), spec);
+    // The deployment of a stack logs the warnings of all its services itself.
+    if (together.isEmpty()) {
+      LabelWarnings.log(service.spec(), spec);
+      ReferenceWarnings.logNewSettings(state, service.spec(), spec);
+    }
     return spec;
   }
 
@@ -126,7 +129,7 @@ public final class SpecValidator {
   void storedService(@Nullable Service before, Service after) {
     if (before == null) {
       WorkerCheck.requireAllowedChange(null, after.spec());
-      references(after.spec(), after.id(), null).orThrow();
+      QuotaFaults.orThrow(references(after.spec(), after.id(), null));
     } else {
       requireChangeable(before, after.spec());
     }
@@ -134,21 +137,22 @@ public final class SpecValidator {
 
   private void requireChangeable(Service service, ServiceSpec spec) {
     WorkerCheck.requireAllowedChange(service.spec(), spec);
-    references(spec, service.id(), service.spec())
-        .that(
-            spec.name().equals(service.name()),
-            Fault.Code.UNSUPPORTED,
-            "name",
-            spec.name(),
-            service.name() + ": renaming services is not supported")
-        .that(
-            spec.mode().getClass() == service.spec().mode().getClass(),
-            Fault.Code.UNSUPPORTED,
-            "mode",
-            spec.mode(),
-            service.spec().mode().getClass().getSimpleName()
-                + ": service mode change is not allowed")
-        .orThrow();
+    Check check =
+        references(spec, service.id(), service.spec())
+            .that(
+                spec.name().equals(service.name()),
+                Fault.Code.UNSUPPORTED,
+                "name",
+                spec.name(),
+                service.name() + ": renaming services is not supported")
+            .that(
+                spec.mode().getClass() == service.spec().mode().getClass(),
+                Fault.Code.UNSUPPORTED,
+                "mode",
+                spec.mode(),
+                service.spec().mode().getClass().getSimpleName()
+                    + ": service mode change is not allowed");
+    QuotaFaults.orThrow(check);
   }
 
   /**
@@ -158,8 +162,9 @@ public final class SpecValidator {
    * @param present the existing service, which the spec updates or replaces; null if there is none
    */
   public void declaredService(@Nullable Service present, ServiceSpec spec) {
-    references(spec, present == null ? null : present.id(), present == null ? null : present.spec())
-        .orThrow();
+    QuotaFaults.orThrow(
+        references(
+            spec, present == null ? null : present.id(), present == null ? null : present.spec()));
   }
 
   private Check references(

@@ -136,9 +136,7 @@ final class StoredBytes {
   }
 
   private void check(State whole, Scope scope, List<Change> changes) {
-    boolean hasDefault = restricted && scope.featureLevel() >= ScopePolicies.LEVEL;
-    long budget =
-        scope.quota().limit(Resource.STORED_BYTES).orElse(hasDefault ? DEFAULT_BUDGET : -1);
+    long budget = budget(scope);
     if (budget < 0) {
       return;
     }
@@ -150,6 +148,43 @@ final class StoredBytes {
     if (growth <= 0) {
       return;
     }
+    Usage usage = usage(whole, scope);
+    long stored = usage.stored();
+    long copies = usage.copies();
+    long total = usage.total();
+    QuotaFaults.orThrow(
+        Check.of("quota")
+            .that(
+                total <= budget,
+                "stored-bytes",
+                Amounts.bytes(total),
+                "at most "
+                    + Amounts.bytes(budget)
+                    + ", the budget of scope "
+                    + scope.name()
+                    + "; specs with their history, runs, secrets, configs and records would take "
+                    + Amounts.bytes(stored)
+                    + ", and the copies of secrets and configs for tasks, with the longest text that their"
+                    + " templates can yield, "
+                    + Amounts.bytes(copies)
+                    + "; remove or shorten some, wait until earlier tasks have ended, or ask for a larger"
+                    + " quota"));
+  }
+
+  /** Returns the number of bytes that a scope may store, or -1 if there is no limit. */
+  long budget(Scope scope) {
+    boolean hasDefault = restricted && scope.featureLevel() >= ScopePolicies.LEVEL;
+    return scope.quota().limit(Resource.STORED_BYTES).orElse(hasDefault ? DEFAULT_BUDGET : -1);
+  }
+
+  /** The bytes that managers store for a scope, and those that nodes hold for its tasks. */
+  record Usage(long stored, long copies) {
+    long total() {
+      return QuotaAmounts.sum(stored, copies);
+    }
+  }
+
+  Usage usage(State whole, Scope scope) {
     State own = whole.in(scope.name());
     long stored = own.recordBytes() + (long) RECORD_OVERHEAD * own.recordCount();
     for (Service service : own.services()) {
@@ -165,24 +200,7 @@ final class StoredBytes {
         copies = QuotaAmounts.sum(copies, copies(whole, object));
       }
     }
-    long total = QuotaAmounts.sum(stored, copies);
-    Check.of("quota")
-        .that(
-            total <= budget,
-            "stored-bytes",
-            Amounts.bytes(total),
-            "at most "
-                + Amounts.bytes(budget)
-                + ", the budget of scope "
-                + scope.name()
-                + "; specs with their history, runs, secrets, configs and records would take "
-                + Amounts.bytes(stored)
-                + ", and the copies of secrets and configs for tasks, with the longest text that their"
-                + " templates can yield, "
-                + Amounts.bytes(copies)
-                + "; remove or shorten some, wait until earlier tasks have ended, or ask for a larger"
-                + " quota")
-        .orThrow();
+    return new Usage(stored, copies);
   }
 
   private long size(@Nullable StoreObject object) {

@@ -23,6 +23,7 @@ import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.QuotaExceededException;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.Service;
@@ -65,6 +66,7 @@ final class StackDeployment {
   private final List<String> warnings = new ArrayList<>();
   private final List<Fault> faults = new ArrayList<>();
   private final Set<String> reportedExternals = new HashSet<>();
+  private boolean onlyQuotas = true;
 
   /** The new versions that this deployment has added to existing secrets and configs. */
   private final List<PayloadVersion> newVersions = new ArrayList<>();
@@ -99,7 +101,7 @@ final class StackDeployment {
       throw ComposeException.of(missing, faults);
     }
     if (!faults.isEmpty()) {
-      throw new InvalidSpecException(faults);
+      throw onlyQuotas ? new QuotaExceededException(faults) : new InvalidSpecException(faults);
     }
     return new Deployment(
         List.copyOf(created),
@@ -113,6 +115,7 @@ final class StackDeployment {
     try {
       step.run();
     } catch (InvalidSpecException refused) {
+      onlyQuotas &= refused instanceof QuotaExceededException;
       refused.faults().stream()
           .filter(fault -> !isReportedExternal(fault))
           .forEach(fault -> faults.add(fault.under(name)));

@@ -108,7 +108,7 @@ final class QuotaText {
             .collect(Collectors.joining(","));
   }
 
-  private static String write(Resource resource, long amount) {
+  static String write(Resource resource, long amount) {
     if (resource == Resource.CPU) {
       return BigDecimal.valueOf(amount, 9).stripTrailingZeros().toPlainString();
     }
@@ -123,7 +123,7 @@ final class QuotaText {
     return resource == Resource.MEMORY || resource == Resource.STORED_BYTES;
   }
 
-  private static String name(Resource resource) {
+  static String name(Resource resource) {
     return resource.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -2,8 +2,11 @@ package io.swarm4j.engine.internal.routes;
 
 import static io.swarm4j.engine.internal.Answers.text;
 import static io.swarm4j.engine.internal.Permission.OPERATOR;
+import static io.swarm4j.engine.internal.Permission.READ;
 
+import io.swarm4j.QuotaUse;
 import io.swarm4j.Scopes;
+import io.swarm4j.Swarm;
 import io.swarm4j.engine.Caller;
 import io.swarm4j.engine.ClientCertificates;
 import io.swarm4j.engine.http.Response;
@@ -44,6 +47,7 @@ public final class ScopeRoutes {
 
   public void addTo(Routes routes) {
     routes
+        .get("/swarm4j/quotas", READ, this::quotas)
         .get("/swarm4j/scopes", OPERATOR, this::list)
         .post("/swarm4j/scopes/create", OPERATOR, this::create)
         .post("/swarm4j/scopes/update", OPERATOR, this::update)
@@ -74,6 +78,28 @@ public final class ScopeRoutes {
               QuotaText.write(scope.quota())));
     }
     return table(rows);
+  }
+
+  private Response quotas(Call call) {
+    Swarm swarm = access.isTenant() ? access.swarm() : Access.allScopes(access.swarm());
+    String scope = call.query().get("scope", "");
+    if (!scope.isEmpty() && !scope.equals(swarm.scope())) {
+      if (access.isTenant()) {
+        throw new ApiException(403, "you may see only the quota of your own scope; omit the name");
+      }
+      swarm = swarm.scopes().open(scope);
+    }
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("QUOTA", "RESOURCE", "USED", "LIMIT"));
+    for (QuotaUse use : swarm.quotas()) {
+      rows.add(
+          List.of(
+              use.scope() + use.label(),
+              QuotaText.name(use.resource()),
+              QuotaText.write(use.resource(), use.used()),
+              QuotaText.write(use.resource(), use.limit())));
+    }
+    return rows.size() == 1 ? text("no quota is set") : table(rows);
   }
 
   private Response create(Call call) {
