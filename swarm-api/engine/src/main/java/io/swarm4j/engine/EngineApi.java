@@ -224,8 +224,9 @@ public final class EngineApi implements AutoCloseable {
    * application can call this method to fail early, before it starts the node.
    *
    * @param socket the path of the Unix socket
-   * @throws io.swarm4j.model.UnavailableException if the path is too long, its directory is missing
-   *     or not writable, a file other than a socket exists there, or another process listens there
+   * @throws io.swarm4j.model.UnavailableException if the path is too long, its directory cannot be
+   *     created or is not writable, a file other than a socket exists there, or another process
+   *     listens there
    * @since 0.2.0
    */
   public static void check(Path socket) {

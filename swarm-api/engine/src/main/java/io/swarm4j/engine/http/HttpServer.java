@@ -121,6 +121,7 @@ public final class HttpServer implements AutoCloseable {
 
   private void open(Listen listen) {
     if (listen instanceof Listen.Unix unix) {
+      SocketFile.createFolder(unix.path());
       SocketFile.removeStale(unix.path());
       bind(UnixDomainSocketAddress.of(unix.path()), null);
       socketFiles.add(unix.path());

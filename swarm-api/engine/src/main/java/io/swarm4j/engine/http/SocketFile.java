@@ -1,5 +1,6 @@
 package io.swarm4j.engine.http;
 
+import io.swarm4j.internal.Folders;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
@@ -46,13 +47,35 @@ public final class SocketFile {
               + MAX_PATH_LENGTH
               + " bytes");
     }
-    if (folder == null || !Files.isDirectory(folder)) {
-      throw refused(path, folder + " is not a directory; create it, or choose another path");
+    Path existing = folder;
+    while (existing != null && !Files.exists(existing, LinkOption.NOFOLLOW_LINKS)) {
+      existing = existing.getParent();
     }
-    if (!Files.isWritable(folder)) {
-      throw refused(path, "this user may not write to " + folder + "; choose another path");
+    if (existing == null || !Files.isDirectory(existing)) {
+      throw refused(path, existing + " is not a directory; choose another path");
+    }
+    if (!Files.isWritable(existing)) {
+      throw refused(
+          path,
+          existing.equals(folder)
+              ? "this user may not write to " + folder + "; choose another path"
+              : "this user may not create "
+                  + folder
+                  + "; create it as root and give it to this user, or choose another path");
     }
     var unused = isStale(path);
+  }
+
+  /** Creates the missing folders above a socket, so that only this user can enter them. */
+  static void createFolder(Path path) {
+    Path folder = path.toAbsolutePath().getParent();
+    try {
+      if (folder != null && !Files.isDirectory(folder)) {
+        Folders.createPrivate(folder);
+      }
+    } catch (IOException failed) {
+      throw refused(path, "its folder cannot be created (" + failed + "); choose another path");
+    }
   }
 
   /** Deletes the socket file at the path if a process that has exited left it behind. */
