@@ -5,6 +5,7 @@ import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Printable;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.PicocliException;
@@ -17,6 +18,13 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * @since 0.2.0
  */
 public final class CommandLineRunner {
+  private static final Set<String> DOCKER_COMMANDS =
+      Set.of(
+          "service", "stack", "swarm", "network", "secret", "config", "volume", "ps", "logs",
+          "exec", "inspect", "events", "info");
+  private static final Set<String> DOCKER_NODE_COMMANDS =
+      Set.of("ls", "ps", "inspect", "update", "rm", "promote", "demote");
+
   private CommandLineRunner() {}
 
   /**
@@ -46,10 +54,39 @@ public final class CommandLineRunner {
     PrintWriter err = command.getErr();
     err.println(shown(SecretArgument.hide(String.valueOf(wrong.getMessage()), List.of(args))));
     if (!(wrong instanceof SettingsException)) {
-      UnmatchedArgumentException.printSuggestions(wrong, err);
+      String advice = advice(wrong, args);
+      if (advice.isEmpty()) {
+        UnmatchedArgumentException.printSuggestions(wrong, err);
+      } else {
+        err.println(advice);
+      }
       err.println("'" + command.getCommandSpec().qualifiedName() + " --help' lists the options.");
     }
     return CommandLine.ExitCode.USAGE;
+  }
+
+  /** Returns the remedy for a well-known usage error, or an empty string. */
+  private static String advice(ParameterException wrong, String[] args) {
+    CommandLine command = wrong.getCommandLine();
+    if (String.valueOf(wrong.getMessage()).contains("'--join'")
+        && wrong instanceof CommandLine.MissingParameterException) {
+      return "Write --join TOKEN ADDR. 'docker swarm join-token worker' on a manager prints both.";
+    }
+    if (wrong instanceof UnmatchedArgumentException unmatched && args.length > 0) {
+      String first = unmatched.getUnmatched().stream().findFirst().orElse("");
+      boolean isNode = command.getCommandSpec().findOption("--join") != null;
+      String group =
+          command.getSubcommands().containsKey("node") && DOCKER_COMMANDS.contains(first)
+              ? first
+              : isNode && DOCKER_NODE_COMMANDS.contains(first) ? "node " + first : "";
+      if (!group.isEmpty()) {
+        return "Use the docker CLI for this: set DOCKER_HOST to the node's socket, such as"
+            + " unix:///run/swarm4j/engine.sock, and run 'docker "
+            + group
+            + "'.";
+      }
+    }
+    return "";
   }
 
   private static String shown(String message) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         "Compares the intended with the actual state of nodes, services and tasks, and explains why"
             + " they differ and what the swarm is doing about it.")
 final class ExplainCommand implements Callable<Integer> {
-  @Mixin private NodeSocket node = new NodeSocket();
+  @Mixin private SocketOrTls node = new SocketOrTls();
 
   @Parameters(
       arity = "0..1",

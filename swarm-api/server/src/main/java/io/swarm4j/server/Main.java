@@ -67,6 +67,7 @@ public final class Main implements Runnable {
     commands.put("promote", ReleaseCommand::promote);
     commands.put("abort", ReleaseCommand::abort);
     commands.put("scope", () -> new CommandLine(new ScopeCommand()));
+    commands.put("quota", () -> new CommandLine(new QuotaCommand()));
     commands.put("certificate", () -> new CommandLine(new CertificateCommand()));
     commands.put("backup", () -> new CommandLine(new BackupCommand()));
     commands.put("finish-upgrade", () -> new CommandLine(new FinishUpgradeCommand()));

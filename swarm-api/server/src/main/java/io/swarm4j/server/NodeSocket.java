@@ -18,6 +18,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -108,20 +109,9 @@ final class NodeSocket {
    * @param json the body of the request, or an empty string
    */
   static String ask(Path socket, String method, String path, String json) {
-    String request =
-        method
-            + " "
-            + path
-            + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
-            + (json.isEmpty() ? "" : "Content-Type: application/json\r\n")
-            + "Content-Length: "
-            + json.getBytes(UTF_8).length
-            + "\r\n\r\n"
-            + json;
-    String answer;
     try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-      channel.write(ByteBuffer.wrap(request.getBytes(UTF_8)));
-      answer = new String(Channels.newInputStream(channel).readAllBytes(), UTF_8);
+      channel.write(ByteBuffer.wrap(request("localhost", method, path, json)));
+      return body(Channels.newInputStream(channel).readAllBytes());
     } catch (IOException unreached) {
       throw new UnavailableException(
           "no node answers at "
@@ -132,6 +122,37 @@ final class NodeSocket {
               + " command as a user who may open the socket",
           unreached);
     }
+  }
+
+  /** Checks whether the socket exists, and this user may open it. */
+  boolean isAccessible() {
+    return Files.isWritable(socket);
+  }
+
+  /** Formats an HTTP request after which the server closes the connection. */
+  static byte[] request(String host, String method, String path, String json) {
+    String request =
+        method
+            + " "
+            + path
+            + " HTTP/1.1\r\nHost: "
+            + host
+            + "\r\nConnection: close\r\n"
+            + (json.isEmpty() ? "" : "Content-Type: application/json\r\n")
+            + "Content-Length: "
+            + json.getBytes(UTF_8).length
+            + "\r\n\r\n"
+            + json;
+    return request.getBytes(UTF_8);
+  }
+
+  /**
+   * Returns the body of an HTTP response.
+   *
+   * @throws SwarmException if the response reports an error
+   */
+  static String body(byte[] response) {
+    String answer = new String(response, UTF_8);
     int end = answer.indexOf("\r\n\r\n");
     String text = end < 0 ? "" : answer.substring(end + 4).strip();
     if (!answer.startsWith("HTTP/1.1 20")) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 final class ReleaseCommand implements Callable<Integer> {
   private final String verb;
 
-  @Mixin private NodeSocket node = new NodeSocket();
+  @Mixin private SocketOrTls node = new SocketOrTls();
 
   @Parameters(paramLabel = "SERVICE", description = "Name or ID of the service.")
   private String service = "";

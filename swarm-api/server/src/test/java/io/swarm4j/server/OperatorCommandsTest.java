@@ -6,11 +6,15 @@ import io.swarm4j.IdleDataPlane;
 import io.swarm4j.Services;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.engine.Caller;
+import io.swarm4j.engine.ClientCertificates;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ScopeRole;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.network.dataplane.Difference;
@@ -19,6 +23,7 @@ import io.swarm4j.node.SwarmNodeBuilder;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,6 +121,69 @@ class OperatorCommandsTest {
           .isEqualTo("0 the release of web has been promoted");
       assertThat(services.get("web").hold()).isNull();
     }
+  }
+
+  @Test
+  void aTenantSeesItsQuotaAndDecidesOnItsReleaseWithItsCertificate() {
+    Path socket = folder.resolve("run/swarm4j/engine.sock");
+    try (SwarmNode node = node("m1").start()) {
+      node.init();
+      ScopeQuota quota = ScopeQuota.NONE.with(ScopeQuota.Resource.TASKS, 5);
+      Services services = node.swarm().scopes().create("acme", quota).services();
+      node.swarm().scopes().create("globex", quota);
+      for (ScopeRole role : List.of(ScopeRole.DEPLOY, ScopeRole.READ)) {
+        ClientCertificates.of(node.swarm())
+            .issue(new Caller("ann", "acme", role), Duration.ofDays(1))
+            .writeTo(folder.resolve(role.text()));
+      }
+      try (EngineApi api =
+          EngineApi.of(node)
+              .unixSocket(socket)
+              .tls(new InetSocketAddress("127.0.0.1", 0))
+              .start()) {
+        String host =
+            "--host="
+                + api.hosts().stream()
+                    .filter(each -> each.startsWith("tcp"))
+                    .findAny()
+                    .orElseThrow();
+        String deploy = "--cert-path=" + folder.resolve("deploy");
+        String read = "--cert-path=" + folder.resolve("read");
+        ServiceSpec web =
+            ServiceSpec.of("web", "app").withUpdate(UpdatePolicy.DEFAULT.withApproval(true));
+        services.create(web);
+
+        assertThat(run("quota", host, read))
+            .isEqualToIgnoringWhitespace("0 QUOTA RESOURCE USED LIMIT acme tasks 1 5");
+        assertThat(run("quota", host, read, "globex")).contains("only the quota of your own scope");
+        assertThat(run("quota", "--engine=" + socket)).contains("acme", "globex");
+        assertThat(run("quota", "--engine=" + socket, "globex"))
+            .isEqualToIgnoringWhitespace("0 QUOTA RESOURCE USED LIMIT globex tasks 0 5");
+
+        services.apply(web.withEnv("VERSION", "2"));
+        assertThat(run("promote", host, read, "web"))
+            .startsWith("1 ")
+            .contains("needs the role deploy");
+        assertThat(run("abort", host, deploy, "web"))
+            .isEqualTo("0 the release of web has been aborted");
+        services.apply(web.withEnv("VERSION", "3"));
+        assertThat(run("promote", host, deploy, "web"))
+            .isEqualTo("0 the release of web has been promoted");
+        assertThat(services.get("web").hold()).isNull();
+      }
+    }
+  }
+
+  @Test
+  void usageErrorsNameTheirRemedy() {
+    assertThat(run("service", "ls")).contains("run 'docker service'").doesNotContain("certificate");
+    assertThat(run("node", "ls")).contains("run 'docker node ls'");
+    assertThat(run("node", "--join", "127.0.0.1:2377")).contains("docker swarm join-token");
+    assertThat(run("node", "--join")).contains("docker swarm join-token");
+    assertThat(run("quota", "--host=unix:///a")).contains("write tcp://HOST:PORT", "--engine");
+    assertThat(run("quota", "--host=tcp://127.0.0.1", "--engine=a")).contains("remove one of them");
+    assertThat(run("quota", "--host=tcp://127.0.0.1", "--cert-path=" + folder))
+        .contains("name the directory with ca.pem, cert.pem and key.pem");
   }
 
   @Test
@@ -241,10 +309,9 @@ class OperatorCommandsTest {
       "node", "--init", "--runtime=process", "--listen=127.0.0.1:0", "--data=" + data
     };
 
-    assertThat(run(with(node, "--engine=/nowhere/engine.sock")))
-        .isEqualTo(
-            "1 cannot listen on /nowhere/engine.sock: /nowhere is not a directory; create it, or choose"
-                + " another path");
+    assertThat(run(with(node, "--engine=" + file + "/run/engine.sock")))
+        .startsWith("1 cannot listen on ")
+        .endsWith(file + " is not a directory; choose another path");
     assertThat(run(with(node, "--engine=" + file))).contains("the path is a file, not a socket");
     assertThat(run(with(node, "--engine=/tmp/" + "s".repeat(110))))
         .contains("the path is 115 bytes long; choose a path of at most 107 bytes");
