@@ -57,8 +57,9 @@ public interface StandIn {
   }
 
   /**
-   * Logs, once per JVM, which program stands in for an image. The entry is a warning if the tag
-   * names another major version.
+   * Logs, once per JVM, which program stands in for an image. If the image names another product or
+   * major version, the entry is a warning, and each failure of the image's tasks begins with that
+   * difference.
    *
    * @param product the name of the installed program, such as {@code PostgreSQL}
    * @param version the version of the installed program

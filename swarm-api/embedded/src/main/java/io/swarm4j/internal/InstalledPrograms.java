@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,11 @@ public final class InstalledPrograms {
   private static final Pattern VERSION = Pattern.compile("\\d+(\\.\\d+)+");
   private static final Map<Path, String> VERSIONS = new ConcurrentHashMap<>();
   private static final Set<String> ANNOUNCED = ConcurrentHashMap.newKeySet();
+
+  private static final Map<String, String> DIFFERENCES = new ConcurrentHashMap<>();
+  private static final String REMEDY =
+      ". If that is the cause, run the image as a container, with Testcontainers and"
+          + " SwarmSetup.externalServers() or with swarm-docker";
 
   private InstalledPrograms() {}
 
@@ -73,14 +80,42 @@ public final class InstalledPrograms {
    */
   public static String announce(String product, String version, String repository, String tag) {
     String sentence = product + " " + version + " stands in for " + repository + ":" + tag;
+    String difference = difference(product, version, repository, tag);
+    if (difference.isEmpty()) {
+      DIFFERENCES.remove(repository + ":" + tag);
+    } else {
+      DIFFERENCES.put(repository + ":" + tag, sentence + difference + REMEDY);
+    }
     if (ANNOUNCED.add(sentence)) {
-      if (major(tag).isEmpty() || major(tag).equals(major(version))) {
+      if (difference.isEmpty()) {
         LOG.info("{}", sentence);
       } else {
-        LOG.warn("{}, which names another major version", sentence);
+        LOG.warn("{}{}", sentence, difference);
       }
     }
     return sentence;
+  }
+
+  /**
+   * Returns the first sentence for the failures of an image whose announced stand-in is another
+   * product or major version, or null if there is no such stand-in.
+   */
+  static @Nullable String differenceOf(String repository, String tag) {
+    return DIFFERENCES.get(repository + ":" + tag);
+  }
+
+  private static String difference(String product, String version, String repository, String tag) {
+    String installed = product.toLowerCase(Locale.ROOT).replaceFirst("[^a-z].*", "");
+    if (!repository.contains(installed) && !installed.startsWith(repository)) {
+      return ", which is another product";
+    }
+    String wanted = major(tag);
+    if (repository.equals("confluentinc/cp-kafka") && wanted.matches("[6-9]")) {
+      wanted = "" + (Integer.parseInt(wanted) - 4); // Confluent Platform 7 contains Kafka 3.
+    }
+    return wanted.isEmpty() || wanted.equals(major(version))
+        ? ""
+        : ", which names another major version";
   }
 
   private static String major(String version) {

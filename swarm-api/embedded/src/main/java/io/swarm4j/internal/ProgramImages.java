@@ -24,6 +24,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -152,11 +153,28 @@ public final class ProgramImages {
    * @param image the normalized name of the image
    */
   public static Optional<ProgramSpec> standIn(String image) {
+    return lookUp(image, ProgramImages::standIn);
+  }
+
+  /**
+   * Returns how the stand-in that was found for an image differs from that image, or null if it
+   * does not differ or none was looked up.
+   */
+  public static @Nullable String differenceOf(String image) {
+    return lookUp(
+            image,
+            (repository, tag) ->
+                Optional.ofNullable(InstalledPrograms.differenceOf(repository, tag)))
+        .orElse(null);
+  }
+
+  private static <T> Optional<T> lookUp(
+      String image, BiFunction<String, String, Optional<T>> find) {
     String repository = ImageNames.repository(image);
-    String tag = image.substring(repository.length() + 1);
+    String tag = image.substring(Math.min(image.length(), repository.length() + 1));
     String mirrored = MIRROR.matcher(repository).replaceFirst("");
-    return standIn(repository, tag)
-        .or(() -> mirrored.equals(repository) ? Optional.empty() : standIn(mirrored, tag));
+    return find.apply(repository, tag)
+        .or(() -> mirrored.equals(repository) ? Optional.empty() : find.apply(mirrored, tag));
   }
 
   private static Optional<ProgramSpec> standIn(String repository, String tag) {
@@ -169,7 +187,8 @@ public final class ProgramImages {
       try {
         Optional<Program> found = standIn.programFor(repository, tag);
         if (found.isPresent()) {
-          return found.map(Program::spec);
+          return Optional.of(
+              found.get().spec().withDifference(InstalledPrograms.differenceOf(repository, tag)));
         }
       } catch (SwarmException missing) {
         return Optional.of(

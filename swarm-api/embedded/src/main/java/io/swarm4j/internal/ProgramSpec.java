@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param dataFolders the paths in the image at which the program keeps its data
  * @param serverOnly whether the program accepts connections but opens none
  * @param adaptation adapts the program to the environment variables of a service, or null
+ * @param difference how a stand-in differs from its image in product or version, or null if it does
+ *     not
  */
 @RecordBuilder
 public record ProgramSpec(
@@ -37,7 +39,8 @@ public record ProgramSpec(
     @Nullable String missing,
     List<String> dataFolders,
     boolean serverOnly,
-    @Nullable Adaptation adaptation)
+    @Nullable Adaptation adaptation,
+    @Nullable String difference)
     implements ProgramSpecBuilder.With {
 
   /** Specifies whether the program is an executable jar, a main class or a command. */
@@ -56,7 +59,7 @@ public record ProgramSpec(
   public static ProgramSpec of(Kind kind, List<String> words, @Nullable ClassLoader loader) {
     return new ProgramSpec(
         kind, words, loader, List.of(), null, List.of(), List.of(), Map.of(), List.of(), false,
-        Map.of(), null, null, List.of(), false, null);
+        Map.of(), null, null, List.of(), false, null, null);
   }
 
   /** Returns this program adapted to a service that has the given environment variables. */

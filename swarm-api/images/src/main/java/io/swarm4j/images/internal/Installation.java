@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -94,8 +95,21 @@ final class Installation {
     String script = resource("common.sh") + resource(name);
     return Program.command(
         Stream.concat(
-                Stream.of("/bin/sh", "-c", script, name, program.toString(), text), Stream.of(more))
+                Stream.of("/bin/sh", "-c", script, name, program.toString(), escaped(text)),
+                Stream.of(more))
             .toArray(String[]::new));
+  }
+
+  /**
+   * Encodes a text for {@code printf}. The runtime would otherwise take {@code postgres:15} for a
+   * service and a port, and replace it by an address.
+   */
+  private static String escaped(String text) {
+    StringBuilder octal = new StringBuilder();
+    for (byte each : text.getBytes(UTF_8)) {
+      octal.append(each == ' ' ? " " : String.format(Locale.ROOT, "\\%03o", each & 0xff));
+    }
+    return octal.toString();
   }
 
   /**

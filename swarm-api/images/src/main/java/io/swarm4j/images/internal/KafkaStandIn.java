@@ -52,7 +52,6 @@ public final class KafkaStandIn implements StandIn {
    */
   private static final List<String> JVM_OPTIONS =
       List.of(
-          "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           "-Dlogback.configurationFile=io/swarm4j/images/internal/logback.xml");
 
@@ -124,8 +123,14 @@ public final class KafkaStandIn implements StandIn {
 
   private static Program run(Program java, String level, List<String> more) {
     List<String> options = new ArrayList<>(JVM_OPTIONS);
-    if (more.stream().noneMatch(option -> option.matches("-Xm[sx].*"))) {
+    boolean ownHeap = more.stream().anyMatch(option -> option.matches("-Xm[sx].*"));
+    if (!ownHeap) {
       options.add("-Xmx512m");
+    }
+    // A given heap size was chosen for G1, which Kafka's start script selects. The serial collector
+    // starts faster, but leaves only two thirds of the heap for large buffers.
+    if (more.stream().noneMatch(option -> option.matches("-XX:\\+Use\\w+GC"))) {
+      options.add(ownHeap ? "-XX:+UseG1GC" : "-XX:+UseSerialGC");
     }
     options.add("-Dlog4j2.level=" + level);
     options.addAll(more);

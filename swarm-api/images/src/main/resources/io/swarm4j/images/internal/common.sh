@@ -11,8 +11,8 @@ fail() {
 }
 
 # Prints the first lines of a server's log, and sets the time zone that the images have.
-greet() { # SENTENCE
-  echo "$1"
+greet() { # SENTENCE-WITH-OCTAL-ESCAPES
+  printf "$1\n"
   for name in ${STAND_IN_IGNORED:-}; do echo "warning: the variable $name has no effect on this stand-in"; done
   export TZ="${TZ:-Etc/UTC}"
 }

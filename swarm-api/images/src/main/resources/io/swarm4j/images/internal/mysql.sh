@@ -44,19 +44,40 @@ done
 configured=$(awk -F '[ \t]*=[ \t]*' '/^\[/ { own = /mysqld|mariadb|server/ } own && $1 == "port" { port = $2 + 0 } END { print port }' "$options")
 port=${configured:-$port}
 
-# An option that only the other product knows becomes a warning in the log.
-if [ "$product" != "$image" ]; then
-  sed -E '/^loose/!s/^[[:space:]]*([a-z])/loose-\1/' "$options" > "$options.loose"
-  mv "$options.loose" "$options"
+# MariaDB before 11.4.5 lacks the collations of MySQL 8, which every dump names. This script for sed replaces them by the
+# closest ones, except in rows of data.
+collations=$TMPDIR/init/collations.sed
+: > "$collations"
+if [ "$product:$image" = mariadb:mysql ]; then
+  echo '/^(INSERT|REPLACE|insert|replace) /b' > "$collations"
+  for pair in ai_ci=unicode_520_nopad_ci as_ci=uca1400_nopad_as_ci as_cs=uca1400_nopad_as_cs bin=nopad_bin; do
+    printf '%s\n' "s/((COLLAT|collat)[A-Za-z_-]*[ =\`'\"]+)utf8mb4_0900_${pair%=*}/\\1utf8mb4_${pair#*=}/g" >> "$collations"
+  done
 fi
-for word; do
+
+# An option that only another product or version knows becomes a warning in the log.
+LC_ALL=C sed -E -e '/^[[:space:]]*loose/!s/^[[:space:]]*([a-z])/loose-\1/' -f "$collations" "$options" > "$options.loose"
+mv "$options.loose" "$options"
+left=$#
+while [ "$left" -gt 0 ]; do
+  word=$1
   shift
+  left=$((left - 1))
+  # An option and its separate value become one word.
+  case $word in --*=*) ;; --*)
+    if [ "$left" -gt 0 ] && [ "${1#-}" = "$1" ]; then
+      word=$word=$1
+      shift
+      left=$((left - 1))
+    fi
+  esac
+  case $word in *_0900_*) word=$(printf '%s\n' "$word" | sed -E -f "$collations") ;; esac
   case $word in
     --port=*) port=${word#*=} ;;
     --datadir=*) data=${word#*=} ;;
     --user=*) ;;
     --loose*) set -- "$@" "$word" ;;
-    --*) if [ "$product" = "$image" ]; then set -- "$@" "$word"; else set -- "$@" "--loose-${word#--}"; fi ;;
+    --*) set -- "$@" "--loose-${word#--}" ;;
     *) set -- "$@" "$word" ;;
   esac
 done
@@ -96,13 +117,30 @@ accounts() {
 
 client() { # NAME-IN-MARIADB NAME-IN-MYSQL: gives the init scripts a client that finds only their own server
   if [ "$product" = mariadb ]; then real=$bin/$1; else real=$bin/$2; fi
-  printf '#!/bin/sh\nexec "%s" --no-defaults --socket="%s" "$@"\n' "$real" "$TMPDIR/init/mysql.sock" > "$TMPDIR/init/bin/$1"
+  call="\"$real\" --no-defaults --socket=\"$TMPDIR/init/mysql.sock\" \"\$@\""
+  {
+    echo '#!/bin/sh'
+    if [ "$1" = mariadb ] && [ -s "$collations" ]; then
+      printf '%s\n' "case \" \$*\" in *' -e'* | *' --execute'*) ;; *) LC_ALL=C sed -E -f \"$collations\" | $call; exit ;; esac"
+    fi
+    printf 'exec %s\n' "$call"
+  } > "$TMPDIR/init/bin/$1"
   chmod +x "$TMPDIR/init/bin/$1"
   ln -s "$1" "$TMPDIR/init/bin/$2"
 }
 
 SQL_CLIENT='MYSQL_PWD=$MYSQL_ROOT_PASSWORD mysql --protocol=socket -uroot -hlocalhost --default-character-set=utf8mb4 --comments ${MYSQL_DATABASE:+"--database=$MYSQL_DATABASE"}'
 run_sql_file() { eval "$SQL_CLIENT" < "$1"; }
+
+# The installer splits each option at its spaces. Options with spaces hold SQL or lists, which the installer does not need.
+install_mariadb() { # OPTION...
+  for word; do
+    shift
+    case $word in --loose*[[:space:]]*) ;; *) set -- "$@" "$word" ;; esac
+  done
+  "$bin/mariadb-install-db" "$@" --auth-root-authentication-method=normal --skip-test-db --skip-name-resolve \
+    --default-time-zone=SYSTEM > "$TMPDIR/init/log" 2>&1 || fail "$(cat "$TMPDIR/init/log")"
+}
 
 initialize() {
   [ -n "$MYSQL_ROOT_PASSWORD$MYSQL_ROOT_PASSWORD_HASH$MYSQL_ALLOW_EMPTY_PASSWORD$MYSQL_RANDOM_ROOT_PASSWORD" ] ||
@@ -115,8 +153,7 @@ initialize() {
   # The marker lets the next start delete a half-initialized database. A folder with other files in it is never deleted.
   [ -n "$(ls -A "$data")" ] || touch "$data/.unfinished"
   if [ "$product" = mariadb ]; then
-    "$bin/mariadb-install-db" "$@" --auth-root-authentication-method=normal --skip-test-db --skip-name-resolve \
-      --default-time-zone=SYSTEM > "$TMPDIR/init/log" 2>&1 || fail "$(cat "$TMPDIR/init/log")"
+    install_mariadb "$@"
   else
     "$program" "$@" $user --initialize-insecure --default-time-zone=SYSTEM
   fi

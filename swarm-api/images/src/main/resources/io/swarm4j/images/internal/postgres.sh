@@ -52,6 +52,18 @@ if [ -z "$LANG" ]; then
 fi
 export LANG="${LANG:-C}"
 
+# Dumps name the locale of the image. If the machine lacks it, the name becomes an alias of C.UTF-8. LOCPATH hides the machine's
+# archive of other locales, so a machine that has such an archive gets the alias only if a script or an option needs it.
+if [ -z "$(installed_locale en_US.utf8)" ] && { ! locale -a 2> /dev/null | grep -q _ ||
+  echo "$POSTGRES_INITDB_ARGS" | grep -Rqsi 'en_US\.utf' - "$SWARM_ROOT_DIR/docker-entrypoint-initdb.d/"; }; then
+  for plain in /usr/lib/locale/C.utf8 /usr/lib/locale/C.UTF-8; do
+    [ -d "$plain" ] || continue
+    mkdir -p "$TMPDIR/locales"
+    ln -sfn "$plain" "$TMPDIR/locales/en_US.utf8"
+    export LOCPATH="$TMPDIR/locales"
+  done
+fi
+
 init_database() { # OPTION...
   eval "$as_user"' initdb --no-sync --encoding=UTF8 --auth-local=trust --auth-host="$method" ${wal:+"--waldir=$wal"} \
     --username="$POSTGRES_USER" --pwfile="$TMPDIR/init/password" "$@" '"$POSTGRES_INITDB_ARGS" > /dev/null

@@ -37,6 +37,12 @@ create() { # FILE: from the input, unless it exists
 }
 od -An -N16 -tx1 /dev/urandom | tr -d ' \n' | create "$own/.erlang.cookie"
 if [ -f "$plugins" ]; then cat "$plugins"; else echo "[$STAND_IN_PLUGINS]."; fi | create "$own/enabled_plugins"
+# This check connects to the host in the node's name, which is localhost, whereas the listeners have the task's address.
+case "${program##*/} $* " in rabbitmq-diagnostics*' check_port_connectivity '*)
+  exec "${program%/*}/rabbitmqctl" -q eval 'true = rabbit:is_running(),
+    [{ok, _} = gen_tcp:connect("'"$SWARM_TASK_ADDRESS"'", element(6, L), [], 5000)
+      || L <- rabbit_networking:node_listeners(node()), element(3, L) =/= clustering], ok.'
+esac
 [ "${program##*/}" = rabbitmq-server ] || exec "$program" "$@"
 
 greet "$sentence"

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class InstallationTest {
   private static final Installation.Finder NOTHING = (name, folders) -> Optional.empty();
@@ -31,6 +33,28 @@ class InstallationTest {
     assertThatThrownBy(() -> KafkaStandIn.program("apache/kafka", "4.1.2", "/nowhere"))
         .hasMessageContainingAll(
             "org.apache.kafka:kafka_2.13", "/nowhere, which is not a Kafka release");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PostgreSQL, 15.8, postgres, 15-alpine,",
+    "PostgreSQL, 15.8, postgres, latest,",
+    "PostgreSQL, 15.8, postgres, 18, names another major version",
+    "MariaDB, 10.11.6, mysql, latest, is another product",
+    "redis-server, 8.0.1, valkey/valkey, 8, is another product",
+    "Kafka, 3.9.1, confluentinc/cp-kafka, 7.7.1,",
+    "Kafka, 4.1.2, confluentinc/cp-kafka, 7.7.1, names another major version"
+  })
+  void anotherProductOrMajorVersionIsADifference(
+      String product, String version, String repository, String tag, String difference) {
+    StandIn.announce(product, version, repository, tag);
+
+    String found = ProgramImages.differenceOf(repository + ":" + tag);
+    if (difference == null) {
+      assertThat(found).isNull();
+    } else {
+      assertThat(found).startsWith(product + " " + version).contains(difference, "as a container");
+    }
   }
 
   @Test

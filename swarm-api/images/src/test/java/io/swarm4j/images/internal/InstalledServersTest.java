@@ -136,6 +136,41 @@ class InstalledServersTest {
   }
 
   @Test
+  void aDumpMayNameTheLocaleOfTheImageAndTheStackWaitsForItsSeed() throws IOException {
+    write(
+        "1.sql",
+        "CREATE DATABASE shop TEMPLATE template0 LC_COLLATE 'en_US.utf8' LC_CTYPE 'en_US.UTF-8';");
+    up(
+        """
+        services:
+          postgres:
+            image: postgres:15
+            environment: {POSTGRES_PASSWORD: example}
+            volumes: [./1.sql:/docker-entrypoint-initdb.d/1.sql]
+            healthcheck: {test: pg_isready -U postgres, interval: 1s, retries: 100}
+          seed:
+            image: postgres:15
+            environment: {PGPASSWORD: example}
+            depends_on: {postgres: {condition: service_healthy}}
+            command: psql -h postgres -U postgres shop -c "SELECT pg_sleep(1); CREATE TABLE goods AS SELECT 7"
+        """);
+
+    assertThat(shell("postgres", "psql -AtU postgres shop -c 'TABLE goods'")).isEqualTo("7\n");
+    try (Logs logs = swarm.services().logs("shop_postgres", LogQuery.ALL)) {
+      assertThat(logs.stream().map(LogEntry::text))
+          .anyMatch(line -> line.contains("stands in for postgres:15"));
+    }
+  }
+
+  @Test
+  void aFailureBeginsWithTheDifferenceFromTheImage() {
+    assertThatThrownBy(() -> up("services: {db: {image: 'postgres:9'}}"))
+        .hasMessageFindingMatch(
+            "PostgreSQL [\\d.]+ stands in for postgres:9, which names another major version. If that"
+                + " is the cause, run the image as a container.*set POSTGRES_PASSWORD");
+  }
+
+  @Test
   void postgresWithoutAPasswordSaysWhichVariableItNeeds() {
     assertThatThrownBy(() -> up("services: {db: {image: postgres}}"))
         .hasMessageContaining("set POSTGRES_PASSWORD");
@@ -306,7 +341,9 @@ class InstalledServersTest {
 
   @Test
   void mysqlCreatesItsAccountsRunsItsScriptsAndKeepsItsRows() throws IOException {
-    write("init/1.sql", "CREATE TABLE goods (name text); INSERT INTO goods VALUES ('tea');");
+    write(
+        "init/1.sql",
+        "CREATE TABLE goods (name text) COLLATE=utf8mb4_0900_ai_ci;\nINSERT INTO goods VALUES ('tea');");
     write(
         "init/2.sh",
         "mysql -uroot -p\"$MYSQL_ROOT_PASSWORD\" my_shop -e \"INSERT INTO goods VALUES ('salt')\"");
@@ -317,7 +354,8 @@ class InstalledServersTest {
           db:
             image: mysql:8.4
             restart: always
-            command: --mysql-native-password=ON --default-time-zone=Europe/Paris
+            command: --mysql-native-password=ON --default-time-zone=Europe/Paris --init-connect 'SET NAMES utf8mb4'
+              --collation-server=utf8mb4_0900_ai_ci --default-authentication-plugin=mysql_native_password
             environment:
               MYSQL_ROOT_PASSWORD: it's $$ecret\\
               MYSQL_DATABASE: my_shop
@@ -366,6 +404,7 @@ class InstalledServersTest {
     kill("queue");
 
     assertThat(manageQueue("GET")).isEqualTo(200);
+    shell("queue", "rabbitmq-diagnostics -q check_port_connectivity");
     assertThat(
             shell(
                 "queue",

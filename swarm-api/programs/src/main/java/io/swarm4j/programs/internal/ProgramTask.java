@@ -102,6 +102,9 @@ final class ProgramTask implements TaskExtension {
    */
   private final @Nullable AgentServer agent;
 
+  /** The beginning of each error message if a stand-in differs from its image, or else empty. */
+  private final String difference;
+
   private final boolean serves;
   private final Redactor redactor;
   private final LastLines lastLines = new LastLines();
@@ -131,6 +134,7 @@ final class ProgramTask implements TaskExtension {
       String name = context.service().task().container().image();
       throw new TaskFailure(new Reason.Image(name, image.missing()), image.missing());
     }
+    this.difference = registered.difference() == null ? "" : registered.difference() + "; ";
     this.context = context;
     this.host = host;
     this.time = host.time();
@@ -440,7 +444,7 @@ final class ProgramTask implements TaskExtension {
         known.isEmpty() && exit.code() == 0
             ? "the program exited right after it started, although it is meant to keep running"
             : known;
-    String text = (cause.isEmpty() ? "" : cause + "; ") + redact(lines);
+    String text = difference + (cause.isEmpty() ? "" : cause + "; ") + redact(lines);
     return exit.code() == 0
         ? new Exit(0, false, text, new Reason.StartFailed(cause))
         : new Exit(exit.code(), false, text);

@@ -1,6 +1,7 @@
 package io.swarm4j.programs.internal.agent;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Java agent's settings, which the node's JVM passes in an environment variable so that other
@@ -46,6 +47,12 @@ public final class Settings {
   static final boolean RELAYED = Boolean.parseBoolean(FIELDS[4]);
 
   static final String HOST_NAME = FIELDS[5];
+
+  /**
+   * The service whose network this task shares through {@code network_mode}, or null. A connection
+   * to a port of localhost that the program has not bound itself goes to that service.
+   */
+  static final @Nullable String NETWORK_HOST = System.getenv("SWARM_NETWORK_HOST");
 
   private Settings() {}
 }

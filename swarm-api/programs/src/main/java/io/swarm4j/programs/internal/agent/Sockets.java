@@ -127,6 +127,11 @@ public final class Sockets {
       Natives.bind(fd, ipv6, false, Addresses.BOUND, 0);
       SHOWN_STREAMS.remove(Natives.localPort(fd));
     }
+    if (Settings.NETWORK_HOST != null
+        && Addresses.isLocalhost(address)
+        && !STREAMS.containsKey(port)) {
+      to = InetAddress.getByName(Settings.NETWORK_HOST);
+    }
     if (!Settings.MAPPED && !Settings.RELAYED) {
       return new InetSocketAddress(to, port);
     }
