@@ -263,6 +263,7 @@
                   <exclude>io.swarm4j.junit.SwarmTest#freePorts()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#properties()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#shared()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest#awaitCompleted()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest$Image#standIn()</exclude>
                 </excludes>
                 <ignoreMissingClasses>true</ignoreMissingClasses>

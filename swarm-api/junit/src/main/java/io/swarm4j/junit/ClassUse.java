@@ -10,18 +10,38 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 record ClassUse(SharedSwarm swarm, boolean ownsSwarm, SystemProperties properties)
     implements AutoCloseable, ExtensionContext.Store.CloseableResource {
 
-  static ClassUse begin(SwarmTest test, ExtensionContext context) {
+  /**
+   * Starts or finds the swarm of a class, and sets its properties.
+   *
+   * @param retriable whether a shared swarm that fails to start may be started again
+   */
+  static ClassUse begin(SwarmTest test, ExtensionContext context, boolean retriable) {
     SharedSwarm swarm =
-        test.shared()
-            ? context
-                .getRoot()
-                .getStore(ExtensionContext.Namespace.create(ClassUse.class))
-                .getOrComputeIfAbsent(
-                    SharedSwarm.key(test, context.getRequiredTestClass()),
-                    key -> new SharedSwarm(test, context),
-                    SharedSwarm.class)
-            : new SharedSwarm(test, context);
-    return new ClassUse(swarm, !test.shared(), swarm.setProperties());
+        test.shared() ? shared(test, context, retriable) : new SharedSwarm(test, context);
+    try {
+      return new ClassUse(swarm, !test.shared(), swarm.setProperties(context));
+    } catch (RuntimeException clash) {
+      if (!test.shared()) {
+        swarm.close();
+      }
+      throw clash;
+    }
+  }
+
+  private static SharedSwarm shared(SwarmTest test, ExtensionContext context, boolean retriable) {
+    ExtensionContext.Store store =
+        context.getRoot().getStore(ExtensionContext.Namespace.create(ClassUse.class));
+    Object key = SharedSwarm.key(test, context.getRequiredTestClass());
+    try {
+      return store.getOrComputeIfAbsent(
+          key, absent -> new SharedSwarm(test, context), SharedSwarm.class);
+    } catch (RuntimeException failure) {
+      if (retriable) {
+        // The store has cached the failure, and throws it again when it removes the entry.
+        store.remove(key);
+      }
+      throw failure;
+    }
   }
 
   @Override

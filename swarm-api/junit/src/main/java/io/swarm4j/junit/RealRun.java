@@ -2,6 +2,7 @@ package io.swarm4j.junit;
 
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
+import io.swarm4j.time.AdjustableTime;
 import java.lang.reflect.Executable;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 
 /** One invocation of a {@link SwarmTest} method with its own real swarm in this JVM. */
 final class RealRun extends SwarmRun<RealSwarm> {
-  static final List<Class<?>> TYPES = List.of(Swarm.class, Faults.class);
+  static final List<Class<?>> TYPES = List.of(Swarm.class, Faults.class, AdjustableTime.class);
 
   private @Nullable SystemProperties properties;
 
@@ -41,7 +42,12 @@ final class RealRun extends SwarmRun<RealSwarm> {
                 .flatMap(RealRun::aroundEachTest));
     RealSwarm started = RealSwarm.start(test(), context, users);
     started.testBegins();
-    properties = started.setProperties();
+    try {
+      properties = started.setProperties(context);
+    } catch (RuntimeException clash) {
+      started.close();
+      throw clash;
+    }
     return started;
   }
 
@@ -64,7 +70,13 @@ final class RealRun extends SwarmRun<RealSwarm> {
 
   @Override
   Map<Class<?>, Supplier<Object>> parameters(RealSwarm running) {
-    return Map.of(Swarm.class, running::swarm, Faults.class, running.swarm()::faults);
+    return Map.of(
+        Swarm.class,
+        running::swarm,
+        Faults.class,
+        running.swarm()::faults,
+        AdjustableTime.class,
+        running::time);
   }
 
   @Override

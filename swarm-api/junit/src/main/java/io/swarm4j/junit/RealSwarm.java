@@ -2,12 +2,14 @@ package io.swarm4j.junit;
 
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
+import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.stream.LogEntry;
+import io.swarm4j.time.AdjustableTime;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.nio.file.Files;
@@ -19,8 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
@@ -73,8 +77,33 @@ final class RealSwarm implements AutoCloseable {
    */
   static RealSwarm start(
       SwarmTest test, ExtensionContext context, Stream<? extends Executable> users) {
+    // Quarkus loads a test class and its libraries a second time. The thread's loader would then
+    // find stand-ins and other services that belong to another copy of Swarm4J.
+    Thread thread = Thread.currentThread();
+    ClassLoader former = thread.getContextClassLoader();
+    if (!seesThisCopy(former)) {
+      thread.setContextClassLoader(context.getRequiredTestClass().getClassLoader());
+    }
+    try {
+      return startAndDeploy(test, context, users);
+    } finally {
+      thread.setContextClassLoader(former);
+    }
+  }
+
+  private static boolean seesThisCopy(@Nullable ClassLoader loader) {
+    try {
+      return Class.forName(Swarm.class.getName(), false, loader) == Swarm.class;
+    } catch (ClassNotFoundException unknown) {
+      return false;
+    }
+  }
+
+  private static RealSwarm startAndDeploy(
+      SwarmTest test, ExtensionContext context, Stream<? extends Executable> users) {
     Swarm.Builder builder =
         Swarm.builder()
+            .time(new AdjustableTime())
             .managers(test.managers())
             .workers(test.workers())
             .faults(
@@ -106,7 +135,7 @@ final class RealSwarm implements AutoCloseable {
         ExtensionContext holder = test.shared() ? context.getRoot() : context;
         started.ports.acquire(stack.orElseThrow(), holder.getUniqueId());
       }
-      stack.ifPresent(file -> file.deploy(started.swarm));
+      stack.ifPresent(file -> StackFile.print(file.deploy(started.swarm)));
       if (started.faults != null) {
         started.logs.follow();
       }
@@ -125,8 +154,21 @@ final class RealSwarm implements AutoCloseable {
   }
 
   /** Sets the test's {@link SwarmTest#properties}, with the ports of this swarm filled in. */
-  SystemProperties setProperties() {
-    return new SystemProperties(properties);
+  SystemProperties setProperties(ExtensionContext context) {
+    String name =
+        context.getRequiredTestClass().getName()
+            + context.getTestMethod().map(method -> "#" + method.getName()).orElse("");
+    return SystemProperties.set(properties, context.getUniqueId(), name);
+  }
+
+  /** Returns the time of the swarm, for a test parameter. */
+  AdjustableTime time() {
+    if (swarm.time() instanceof AdjustableTime time) {
+      return time;
+    }
+    throw new ExtensionConfigurationException(
+        "the test has a parameter of type AdjustableTime, but its SwarmSetup sets another time;"
+            + " remove one of them");
   }
 
   private List<Object> warnings() {
@@ -186,7 +228,19 @@ final class RealSwarm implements AutoCloseable {
     } catch (RuntimeException unavailable) {
       text = "no failure report could be collected from the swarm: " + unavailable;
     }
-    failure.addSuppressed(new Explanation(text));
+    failure.addSuppressed(new Explanation(standInDifferences() + text));
+  }
+
+  /** Returns a line for each stand-in of the stack that is not the version that its image names. */
+  private String standInDifferences() {
+    return stack == null
+        ? ""
+        : stack.stack().services().stream()
+            .map(service -> ImageSupport.normalized(service.task().container().image()))
+            .flatMap(image -> Stream.ofNullable(ProgramImages.differenceOf(image)))
+            .distinct()
+            .map(difference -> difference + "\n  ")
+            .collect(Collectors.joining());
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.swarm4j.junit;
 
 import io.swarm4j.Faults;
+import io.swarm4j.time.AdjustableTime;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Modifier;
 import java.util.List;
@@ -43,8 +44,8 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
     return List.of(test, StackFile.files(test, testClass));
   }
 
-  SystemProperties setProperties() {
-    return swarm.setProperties();
+  SystemProperties setProperties(ExtensionContext context) {
+    return swarm.setProperties(context);
   }
 
   private static Stream<Executable> members(Class<?> type) {
@@ -60,6 +61,9 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
   }
 
   Object parameter(Class<?> type) {
+    if (type == AdjustableTime.class) {
+      return swarm.time();
+    }
     return type == Faults.class ? swarm.swarm().faults() : swarm.swarm();
   }
 

@@ -4,6 +4,7 @@ import io.swarm4j.Faults;
 import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
 import io.swarm4j.sim.FaultScript;
+import io.swarm4j.time.AdjustableTime;
 import io.swarm4j.time.VirtualTime;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
   private final long seed;
 
-  SimulatedRun(SwarmTest test, long seed) {
+  /** Whether this is the first run of its test, which alone prints the stack's warnings. */
+  private final boolean isFirst;
+
+  SimulatedRun(SwarmTest test, long seed, boolean isFirst) {
     super(test);
+    this.isFirst = isFirst;
     this.seed = seed;
   }
 
@@ -36,7 +41,10 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
     setup(test()).simulated(builder);
     SimulatedSwarm started = builder.start();
     try {
-      stack.ifPresent(file -> file.deploy(started.swarm()));
+      List<String> warnings = stack.map(file -> file.deploy(started.swarm())).orElse(List.of());
+      if (isFirst) {
+        StackFile.print(warnings);
+      }
       stack.ifPresent(file -> file.await(started.swarm()));
       return started;
     } catch (RuntimeException failure) {
@@ -50,7 +58,12 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
   @Override
   List<Class<?>> types() {
     return List.of(
-        Swarm.class, SimulatedSwarm.class, FaultScript.class, VirtualTime.class, Faults.class);
+        Swarm.class,
+        SimulatedSwarm.class,
+        FaultScript.class,
+        VirtualTime.class,
+        Faults.class,
+        AdjustableTime.class);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Printable;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -29,8 +30,14 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
  * The parsed compose file that a {@link SwarmTest} names.
  *
  * @param limit how long the services of the stack may take to converge
+ * @param toComplete the full names of the services that must have exited before a test begins
  */
-record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration limit) {
+record StackFile(
+    List<Path> files,
+    ComposeOptions options,
+    Stack stack,
+    Duration limit,
+    List<String> toComplete) {
 
   /**
    * File names that do not identify a stack. The stack of such a file is named after the file's
@@ -42,7 +49,12 @@ record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration
   static Optional<StackFile> of(SwarmTest test, Class<?> testClass) {
     if (test.stack().isEmpty()) {
       if (test.freePorts()
-          || Stream.of(test.overrides(), test.services(), test.excludedServices(), test.variables())
+          || Stream.of(
+                  test.overrides(),
+                  test.services(),
+                  test.excludedServices(),
+                  test.variables(),
+                  test.awaitCompleted())
               .anyMatch(values -> values.length > 0)) {
         throw new ExtensionConfigurationException(
             "@SwarmTest of "
@@ -74,7 +86,30 @@ record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration
             .build();
     Stack stack = forTest(ComposeFile.read(files, options), test.kind());
     return Optional.of(
-        new StackFile(files, options, stack, Duration.ofSeconds(test.awaitSeconds())));
+        new StackFile(
+            files,
+            options,
+            stack,
+            Duration.ofSeconds(test.awaitSeconds()),
+            toComplete(test, stack)));
+  }
+
+  private static List<String> toComplete(SwarmTest test, Stack stack) {
+    String prefix = stack.name() + "_";
+    List<String> known =
+        stack.services().stream().map(each -> each.name().substring(prefix.length())).toList();
+    List<String> names = new ArrayList<>();
+    for (String name : test.awaitCompleted()) {
+      if (!known.contains(ComposeProject.serviceName(name))) {
+        throw new ExtensionConfigurationException(
+            "@SwarmTest(awaitCompleted) names the service "
+                + name
+                + ", which the test does not start; name one of "
+                + known);
+      }
+      names.add(prefix + ComposeProject.serviceName(name));
+    }
+    return names;
   }
 
   /** Finds the compose files that a test names, in their order. */
@@ -109,7 +144,7 @@ record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration
    */
   StackFile withServices(UnaryOperator<ServiceSpec> change) {
     List<ServiceSpec> services = stack.services().stream().map(change).toList();
-    return new StackFile(files, options, withServices(stack, services), limit);
+    return new StackFile(files, options, withServices(stack, services), limit, toComplete);
   }
 
   /**
@@ -199,11 +234,19 @@ record StackFile(List<Path> files, ComposeOptions options, Stack stack, Duration
     return label.isEmpty() ? "stack" : label;
   }
 
-  void deploy(Swarm swarm) {
-    swarm.stacks().deploy(stack);
+  /** Deploys the stack, and returns the warnings of the deployment. */
+  List<String> deploy(Swarm swarm) {
+    return swarm.stacks().deploy(stack).warnings();
   }
 
+  /** Prints warnings to the output of the test, because many test suites have no logger. */
+  static void print(List<String> warnings) {
+    warnings.forEach(warning -> System.err.println("swarm4j: warning: " + Printable.line(warning)));
+  }
+
+  /** Waits until the stack has converged, and the services in {@code toComplete} have exited. */
   void await(Swarm swarm) {
     swarm.stacks().awaitConverged(options.stackName(), limit);
+    toComplete.forEach(service -> swarm.services().awaitCompleted(service, limit));
   }
 }

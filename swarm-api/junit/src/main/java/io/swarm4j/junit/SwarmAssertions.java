@@ -64,7 +64,7 @@ public final class SwarmAssertions {
               + ", not "
               + tasks
               + ": "
-              + swarm.services().tasks(service));
+              + swarm.services().explain(service));
     }
   }
 

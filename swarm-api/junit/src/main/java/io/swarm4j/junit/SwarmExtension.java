@@ -9,7 +9,8 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The JUnit extension behind {@link SwarmTest}, which registers it automatically. For an annotated
@@ -28,6 +30,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
  */
 public final class SwarmExtension
     implements TestTemplateInvocationContextProvider,
+        ExecutionCondition,
         TestInstancePreConstructCallback,
         BeforeAllCallback,
         BeforeEachCallback,
@@ -57,7 +60,50 @@ public final class SwarmExtension
     if (test.kind() == Kind.IN_JVM) {
       return Stream.of(new RealRun(test));
     }
-    return seeds(context, test).mapToObj(seed -> new SimulatedRun(test, seed));
+    long first = seeds(context, test).findFirst().orElseThrow();
+    return seeds(context, test).mapToObj(seed -> new SimulatedRun(test, seed, seed == first));
+  }
+
+  /**
+   * Starts the swarm of a class before the callbacks of other extensions, which may start an
+   * application. JUnit runs callbacks in the order of the annotations, but evaluates all conditions
+   * before them. This method never disables a test.
+   *
+   * @since 0.6.0
+   */
+  @Override
+  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    if (context.getTestMethod().isEmpty()) {
+      annotation(context).ifPresent(test -> startFirst(test, context));
+    }
+    return ConditionEvaluationResult.enabled("@SwarmTest skips no tests");
+  }
+
+  private static void startFirst(SwarmTest test, ExtensionContext context) {
+    OtherExtensions others = OtherExtensions.of(context.getRequiredTestClass());
+    if (!others.actFirst() || others.willSkip(context)) {
+      return;
+    }
+    // An earlier extension may also prepare what the swarm needs, as Testcontainers does for
+    // external servers. A failed start is then repeated after that extension, unless an
+    // application could start without its properties in the meantime.
+    boolean retriable =
+        !others.startApplicationFirst() && (test.properties().length == 0 || hasServers(test));
+    try {
+      context
+          .getStore(NAMESPACE)
+          .put(context.getUniqueId(), ClassUse.begin(test, context, retriable));
+    } catch (RuntimeException failure) {
+      if (!retriable) {
+        throw failure;
+      }
+    }
+  }
+
+  private static boolean hasServers(SwarmTest test) {
+    return ReflectionSupport.findMethod(test.setup(), "externalServers")
+        .filter(method -> method.getDeclaringClass() != SwarmSetup.class)
+        .isPresent();
   }
 
   /**
@@ -71,15 +117,11 @@ public final class SwarmExtension
       TestInstanceFactoryContext factory, ExtensionContext context) {
     SwarmTest test = owner(context).flatMap(SwarmExtension::annotation).orElse(null);
     if (test != null
-        && (test.shared() || test.properties().length > 0 || usesSpring(factory.getTestClass()))) {
+        && (test.shared()
+            || test.properties().length > 0
+            || OtherExtensions.of(factory.getTestClass()).includeSpring())) {
       var unused = shared(context);
     }
-  }
-
-  private static boolean usesSpring(Class<?> testClass) {
-    return AnnotationSupport.findRepeatableAnnotations(testClass, ExtendWith.class).stream()
-        .flatMap(extensions -> Stream.of(extensions.value()))
-        .anyMatch(extension -> extension.getSimpleName().equals("SpringExtension"));
   }
 
   @Override
@@ -99,7 +141,7 @@ public final class SwarmExtension
                     .getStore(NAMESPACE)
                     .getOrComputeIfAbsent(
                         owner.getUniqueId(),
-                        id -> ClassUse.begin(annotation(owner).orElseThrow(), owner),
+                        id -> ClassUse.begin(annotation(owner).orElseThrow(), owner, false),
                         ClassUse.class)
                     .swarm());
   }

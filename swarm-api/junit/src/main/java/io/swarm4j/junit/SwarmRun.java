@@ -96,7 +96,7 @@ abstract class SwarmRun<T extends AutoCloseable>
               + test.kind()
               + " has no parameter of type "
               + parameter.getParameter().getType().getSimpleName()
-              + "; Faults is for kind = IN_JVM, FaultScript for kind = SIMULATED");
+              + "; Faults is for kind = IN_JVM, FaultScript for kind = SIMULATED. The clock is an AdjustableTime for IN_JVM, and a VirtualTime otherwise");
     }
     return value.get();
   }

@@ -35,10 +35,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * only that seed.
  *
  * <p>With {@code kind = IN_JVM} the swarm is real, and the test can have parameters of the types
- * {@link io.swarm4j.Swarm} and {@link io.swarm4j.Faults}. Fault injection is enabled if there is a
- * {@code Faults} parameter. A failure shows the injected faults, the history, the status of each
- * service and the last output lines of each task. The full report is written to a directory under
- * {@code target/swarm4j}, or under the directory that {@code -Dswarm4j.reports} names.
+ * {@link io.swarm4j.Swarm}, {@link io.swarm4j.Faults} and {@link io.swarm4j.time.AdjustableTime}.
+ * Fault injection is enabled if there is a {@code Faults} parameter. A failure shows the injected
+ * faults, the history, the status of each service and the last output lines of each task. The full
+ * report is written to a directory under {@code target/swarm4j}, or under the directory that {@code
+ * -Dswarm4j.reports} names.
  *
  * <p>Tests can run in parallel, because their swarms share nothing.
  *
@@ -181,9 +182,10 @@ public @interface SwarmTest {
 
   /**
    * System properties that tell an application in the test's JVM where its services are. If the
-   * annotation is on a class, the properties are set before a test instance or a Spring context is
-   * created. If it is on a method, they are set only when the swarm of that method starts, which is
-   * normally after the test instance was created. They are restored after the tests.
+   * annotation is on a class, the properties are set before a test instance is created, and before
+   * a framework starts the application, whatever the order of the annotations. If it is on a
+   * method, they are set only when the swarm of that method starts, which is normally after the
+   * test instance was created. They are restored after the tests.
    *
    * <pre>
    * &#64;SwarmTest(
@@ -194,8 +196,8 @@ public @interface SwarmTest {
    * </pre>
    *
    * <p>{@code ${SERVICE:PORT}} stands for the port of localhost that leads to that port of the
-   * service. If the file does not publish the port, it is published at a free one. Tests that set
-   * the same property for different swarms must not run in parallel.
+   * service. If the file does not publish the port, it is published at a free one. A test fails if
+   * a test that runs in parallel has set one of its properties to another value.
    *
    * @return entries of the form {@code name=value}
    * @since 0.5.0
@@ -222,6 +224,15 @@ public @interface SwarmTest {
    * @since 0.3.0
    */
   int awaitSeconds() default 120;
+
+  /**
+   * The services of the {@link #stack} that must have exited successfully before a test begins,
+   * such as a service that seeds the database. Each may take up to {@link #awaitSeconds}.
+   *
+   * @return the names that the services have in the file
+   * @since 0.6.0
+   */
+  String[] awaitCompleted() default {};
 
   /**
    * Programs to register as images in a real swarm, in addition to the programs that the {@link

@@ -250,7 +250,8 @@ class ApplicationInTestTest {
   void mistakesNameTheirRemedy() throws IOException {
     StringWriter all = new StringWriter();
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      SystemProperties port = new SystemProperties(Map.of("DB_PORT", "" + taken.getLocalPort()));
+      SystemProperties port =
+          SystemProperties.set(Map.of("DB_PORT", "" + taken.getLocalPort()), "", "this test");
       run(Mistaken.class).forEach(failure -> failure.printStackTrace(new PrintWriter(all)));
       port.restore();
     }
