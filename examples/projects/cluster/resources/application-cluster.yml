@@ -9,3 +9,5 @@ swarm4j:
     failover: 5s
 server.port: 808${MEMBER}
 shop.ledger: target/data
+# The report is nightly by default. This schedule lets you watch it move between the members.
+shop.report: "*/10 * * * * *"

@@ -14,7 +14,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * The background work that the members of the cluster divide among themselves: a singleton, six
- * shards, a scheduled job and a job on request.
+ * shards, a nightly report and a job on request.
  */
 @Component
 class Work {
@@ -45,7 +45,7 @@ class Work {
     }
   }
 
-  @Cron("*/10 * * * * *")
+  @Cron("${shop.report:0 30 2 * * *}")
   void report(Call call) {
     LOG.info("report of {}", call.due().orElseThrow());
   }

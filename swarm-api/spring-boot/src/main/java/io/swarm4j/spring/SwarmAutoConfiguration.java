@@ -4,6 +4,7 @@ import io.swarm4j.Program;
 import io.swarm4j.Swarm;
 import io.swarm4j.Workers;
 import io.swarm4j.agent.jvm.JvmImage;
+import io.swarm4j.time.AdjustableTime;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanCreationException;
@@ -26,7 +27,8 @@ import org.springframework.util.function.SingletonSupplier;
  * <p>Beans of type {@link JvmImage} and {@link Program} are registered as images under their bean
  * names. Beans of type {@link Workers}, and bean methods that are annotated with {@link Singleton},
  * {@link Sharded}, {@link Cron} or {@link Job}, are declared as workers. Configure the swarm
- * through {@link SwarmProperties} and {@link SwarmCustomizer} beans.
+ * through {@link SwarmProperties} and {@link SwarmCustomizer} beans. A test can move the swarm's
+ * clock through a bean of type {@link AdjustableTime}.
  *
  * <p>The swarm is closed after the web server has stopped, so that requests in progress can still
  * reach their tasks. See {@code docs/first-steps.md} in the manual.
@@ -69,6 +71,7 @@ public class SwarmAutoConfiguration {
     if (settings.dataDirectory() != null) {
       builder.dataDirectory(settings.dataDirectory());
     }
+    beans.getBeanProvider(AdjustableTime.class).ifAvailable(builder::time);
     forEachImage(beans, builder::image);
     BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, Program.class).forEach(builder::image);
     beans.getBeanProvider(Workers.class).orderedStream().forEach(builder::declare);

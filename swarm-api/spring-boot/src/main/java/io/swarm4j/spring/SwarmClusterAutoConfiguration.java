@@ -11,6 +11,7 @@ import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
+import io.swarm4j.time.AdjustableTime;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,7 @@ class SwarmClusterAutoConfiguration {
         SwarmNode.builder(Objects.requireNonNull(swarm.dataDirectory()))
             .publishOnLocalhost(swarm.publishOnLocalhost());
     apply(cluster, builder);
+    beans.getBeanProvider(AdjustableTime.class).ifAvailable(builder::time);
     JvmImages.Builder images = JvmImages.builder();
     SwarmAutoConfiguration.forEachImage(beans, images::image);
     builder.images(images.build());
