@@ -80,6 +80,7 @@ module io.swarm4j.core {
       io.swarm4j.network,
       io.swarm4j.node,
       io.swarm4j.process,
+      io.swarm4j.programs,
       io.swarm4j.raft,
       io.swarm4j.scheduler,
       io.swarm4j.server;
