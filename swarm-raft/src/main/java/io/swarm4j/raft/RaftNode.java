@@ -19,6 +19,7 @@ import io.swarm4j.raft.internal.ratis.PeerConnections;
 import io.swarm4j.raft.internal.ratis.QuorumCheck;
 import io.swarm4j.raft.internal.ratis.RatisDisk;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
+import io.swarm4j.raft.internal.ratis.SharedThreads;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.file.DirectoryLock;
@@ -160,7 +161,10 @@ final class RaftNode implements AutoCloseable {
     if (options.transport() instanceof RaftTransport.Tcp tcp) {
       BindCheck.check(tcp.bind());
       TransportInitializer.run();
+      addCleanup(SharedThreads.useWithGrpc());
       addCleanup(MemberResolver.use(options.group().toString(), options.id(), tcp.addresses()));
+    } else {
+      addCleanup(SharedThreads.use());
     }
     RaftProperties properties = RatisSettings.properties(options);
     LeaderWatch watch = new LeaderWatch();

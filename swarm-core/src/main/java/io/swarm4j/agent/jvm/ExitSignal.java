@@ -7,7 +7,24 @@ package io.swarm4j.agent.jvm;
 final class ExitSignal extends Error {
   private static final long serialVersionUID = 1L;
 
-  ExitSignal(int code) {
+  /**
+   * Returns a signal for the calling thread to throw. If the task's code has started that thread by
+   * itself, the signal ends the thread without being reported as an uncaught exception.
+   */
+  static ExitSignal forCurrentThread(int code) {
+    Thread current = Thread.currentThread();
+    if (current.getUncaughtExceptionHandler() instanceof ThreadGroup group) {
+      current.setUncaughtExceptionHandler(
+          (thread, failure) -> {
+            if (!(failure instanceof ExitSignal)) {
+              group.uncaughtException(thread, failure);
+            }
+          });
+    }
+    return new ExitSignal(code);
+  }
+
+  private ExitSignal(int code) {
     super("exit " + code, null, false, false);
   }
 }

@@ -476,7 +476,7 @@ final class LiveTask implements JvmTask {
     if (teardown.isKilled()
         && threads.isCurrent()
         && !teardown.isCleanupThread(Thread.currentThread())) {
-      throw new ExitSignal(KILLED);
+      throw ExitSignal.forCurrentThread(KILLED);
     }
   }
 
@@ -643,6 +643,6 @@ final class LiveTask implements JvmTask {
   @Override
   public void exit(int code) {
     setOutcome(new Exit(code, false, ""));
-    throw new ExitSignal(code);
+    throw ExitSignal.forCurrentThread(code);
   }
 }

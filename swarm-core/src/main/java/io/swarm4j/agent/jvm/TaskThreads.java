@@ -14,14 +14,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the threads of a task through a dedicated thread group. The group contains the threads
  * that the task spawns, and all threads that those threads start. This class is thread-safe.
  */
 final class TaskThreads {
-  private final Group group = new Group();
+  /** The tasks whose runtime was closed while their threads were still running. */
+  private static final Set<AbandonedTask> ABANDONED = new LinkedHashSet<>();
+
+  /**
+   * The thread group of the task. The group is never destroyed, because a thread factory that
+   * outlives the task may still use it. Java 17 never garbage-collects such a group, so a subclass
+   * would keep the application's class loader in memory.
+   */
+  private final ThreadGroup group = new ThreadGroup("swarm-task");
+
   private final ThreadFactory factory;
   private final ThreadOwnership ownership;
   private final Set<Thread> spawned = new LinkedHashSet<>();
@@ -132,12 +140,19 @@ final class TaskThreads {
   }
 
   /**
-   * Records the task on its thread group, so that {@link #predecessorOf} can later detect that the
-   * task is still running in this JVM. Called when the runtime is closed before all threads of the
-   * task have ended.
+   * Records the task, so that {@link #predecessorOf} can later detect that the task is still
+   * running in this JVM. Called when the runtime is closed before all threads of the task have
+   * ended.
    */
   void markAbandoned(Task task) {
-    group.abandonedTask = new AbandonedTask(task, this);
+    synchronized (ABANDONED) {
+      forgetEndedTasks();
+      ABANDONED.add(new AbandonedTask(task, this));
+    }
+  }
+
+  private static void forgetEndedTasks() {
+    ABANDONED.removeIf(left -> left.threads().group.activeCount() == 0);
   }
 
   /**
@@ -147,14 +162,13 @@ final class TaskThreads {
    * locally.
    */
   static Optional<TaskId> predecessorOf(Task task) {
-    ThreadGroup root = Thread.currentThread().getThreadGroup();
-    while (root.getParent() != null) {
-      root = root.getParent();
+    List<AbandonedTask> abandoned;
+    synchronized (ABANDONED) {
+      forgetEndedTasks();
+      abandoned = List.copyOf(ABANDONED);
     }
-    for (Thread thread : threadsOf(root)) {
-      AbandonedTask left = thread.getThreadGroup() instanceof Group own ? own.abandonedTask : null;
-      if (left != null
-          && left.task().serviceId().equals(task.serviceId())
+    for (AbandonedTask left : abandoned) {
+      if (left.task().serviceId().equals(task.serviceId())
           && left.task().slot().equals(task.slot())
           && !left.threads().snapshot().working().isEmpty()) {
         return Optional.of(left.task().id());
@@ -198,28 +212,5 @@ final class TaskThreads {
   private static long cpuNanos(Thread thread) {
     ThreadMXBean bean = ManagementFactory.getThreadMXBean();
     return bean.isThreadCpuTimeSupported() ? Math.max(0, bean.getThreadCpuTime(thread.getId())) : 0;
-  }
-
-  /**
-   * The thread group of one task. The group is never destroyed, because a thread factory that
-   * outlives the task may still use it.
-   *
-   * <p>Java 17 never garbage-collects a thread group that was not destroyed, so anything that the
-   * group references would leak. The group therefore references its task only if the runtime was
-   * closed while threads of the task were still running.
-   */
-  private static final class Group extends ThreadGroup {
-    private volatile @Nullable AbandonedTask abandonedTask;
-
-    Group() {
-      super("swarm-task");
-    }
-
-    @Override
-    public void uncaughtException(Thread thread, Throwable failure) {
-      if (!(failure instanceof ExitSignal)) {
-        super.uncaughtException(thread, failure);
-      }
-    }
   }
 }

@@ -38,6 +38,8 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.TimeoutExecutor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +73,18 @@ class RatisBehaviourTest {
   void close() {
     ratis.close();
     ExitUtils.clear();
+  }
+
+  /** See {@link SharedThreads}. */
+  @Test
+  void aTimerThreadOutlivesItsLastTimeout() throws Exception {
+    CompletableFuture<Thread> timer = new CompletableFuture<>();
+
+    TimeoutExecutor.getInstance()
+        .onTimeout(TimeDuration.ZERO, () -> timer.complete(Thread.currentThread()), failure -> {});
+
+    timer.get().join(GRACE_MILLIS);
+    assertThat(timer.get().isAlive()).isTrue();
   }
 
   @Test

@@ -1,9 +1,11 @@
 package io.swarm4j.node.internal.rpc;
 
+import io.swarm4j.raft.internal.ratis.SharedThreads;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.time.Time;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
@@ -38,12 +40,14 @@ public final class GrpcEventLoops implements AutoCloseable {
   private final boolean epoll = Epoll.isAvailable();
   private final EventLoopGroup group;
   private final ThreadFactory lookups;
+  private final AtomicReference<Runnable> releaseSharedThreads;
 
   public GrpcEventLoops(String name, Time time) {
     lookups = time.newThreads(name + "-dns");
     ThreadFactory threads = time.newThreads(name);
     group =
         epoll ? new EpollEventLoopGroup(THREADS, threads) : new NioEventLoopGroup(THREADS, threads);
+    releaseSharedThreads = new AtomicReference<>(SharedThreads.useWithGrpc());
   }
 
   /** Returns the factory for threads that resolve host names, which the event loops must not do. */
@@ -78,5 +82,6 @@ public final class GrpcEventLoops implements AutoCloseable {
     group
         .shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
         .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+    releaseSharedThreads.getAndSet(() -> {}).run();
   }
 }

@@ -1,0 +1,84 @@
+package io.swarm4j.raft.internal.ratis;
+
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Timer;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
+import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
+import org.apache.ratis.util.MemoizedSupplier;
+import org.apache.ratis.util.TimeoutTimer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the static threads of Ratis and its gRPC when their last user has closed. These threads
+ * would keep the class loader of an undeployed application in memory.
+ *
+ * <p>Ratis never stops the timers of its {@link TimeoutTimer}. This class cancels them, and makes
+ * Ratis create new ones on demand. The timeouts that are still pending belong to closed servers.
+ *
+ * <p>gRPC never shuts down its default executor, because each TLS connection to a server takes a
+ * reference that is never returned. This class lets the idle threads of that executor end at once.
+ */
+public final class SharedThreads {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedThreads.class);
+  private static final long KEEP_ALIVE_MILLIS = 60_000;
+
+  private static int users;
+  private static @Nullable ThreadPoolExecutor grpcExecutor;
+
+  private SharedThreads() {}
+
+  /**
+   * Registers a user of Ratis, and returns an action that the user must run once when it closes.
+   */
+  public static synchronized Runnable use() {
+    users++;
+    setKeepAlive(KEEP_ALIVE_MILLIS);
+    return SharedThreads::release;
+  }
+
+  /** Registers a user of gRPC or Ratis that opens connections, as {@link #use} does. */
+  public static synchronized Runnable useWithGrpc() {
+    if (grpcExecutor == null
+        && SharedResourceHolder.get(GrpcUtil.SHARED_CHANNEL_EXECUTOR)
+            instanceof ThreadPoolExecutor pool) {
+      grpcExecutor = pool;
+    }
+    return use();
+  }
+
+  private static synchronized void release() {
+    if (--users > 0) {
+      return;
+    }
+    setKeepAlive(1);
+    cancelTimers();
+  }
+
+  private static void setKeepAlive(long millis) {
+    if (grpcExecutor != null) {
+      grpcExecutor.setKeepAliveTime(millis, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private static void cancelTimers() {
+    try {
+      Field timers = TimeoutTimer.class.getDeclaredField("timers");
+      Field value = MemoizedSupplier.class.getSuperclass().getDeclaredField("value");
+      timers.setAccessible(true);
+      value.setAccessible(true);
+      for (Object supplier : (List<?>) timers.get(TimeoutTimer.getInstance())) {
+        if (value.get(supplier) instanceof Timer timer) {
+          value.set(supplier, null);
+          timer.cancel();
+        }
+      }
+    } catch (ReflectiveOperationException | RuntimeException inaccessible) {
+      LOG.debug("the timer threads of Ratis cannot be stopped", inaccessible);
+    }
+  }
+}
