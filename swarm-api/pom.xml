@@ -251,6 +251,8 @@
                   <!--
                     These new annotation elements have defaults, but japicmp reports them as new abstract methods.
                   -->
+                  <exclude>io.swarm4j.spring.Cron#skipMissedRuns()</exclude>
+                  <exclude>io.swarm4j.spring.Cron#skipOverlappingRuns()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#stack()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#awaitSeconds()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#images()</exclude>

@@ -1,5 +1,6 @@
 package io.swarm4j;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -16,6 +17,10 @@ import java.util.List;
  * @param ports the published ports, and the ports of the service's virtual addresses, that are not
  *     open
  * @param outdated the number of ready tasks that run an earlier spec
+ * @param scheduleLag how far a job is behind its schedule, or zero if the job is on time or the
+ *     service has no schedule
+ * @param runProblems sentences that say why a job is behind its schedule, and which of its runs
+ *     were told to stop but have not ended, with their stack traces
  */
 public record ServiceHealth(
     int wanted,
@@ -24,10 +29,31 @@ public record ServiceHealth(
     int starting,
     int unhealthy,
     List<PortProblem> ports,
-    int outdated) {
+    int outdated,
+    Duration scheduleLag,
+    List<String> runProblems) {
 
   /**
-   * Creates a health summary with an immutable copy of the port problems.
+   * Creates a health summary with immutable copies of the lists.
+   *
+   * @param wanted the number of tasks that the spec currently requires
+   * @param running the number of running tasks
+   * @param ready the number of ready tasks
+   * @param starting the number of tasks that are starting
+   * @param unhealthy the number of unhealthy tasks
+   * @param ports the ports that are not open
+   * @param outdated the number of ready tasks that run an earlier spec
+   * @param scheduleLag how far a job is behind its schedule
+   * @param runProblems the reasons why a job is behind its schedule, and its runs that do not end
+   * @since 0.6.0
+   */
+  public ServiceHealth {
+    ports = List.copyOf(ports);
+    runProblems = List.copyOf(runProblems);
+  }
+
+  /**
+   * Creates a health summary without problems of a schedule or of runs.
    *
    * @param wanted the number of tasks that the spec currently requires
    * @param running the number of running tasks, including tasks that are not ready and tasks on
@@ -41,8 +67,15 @@ public record ServiceHealth(
    * @param outdated the number of ready tasks that run an earlier spec
    * @since 0.3.0
    */
-  public ServiceHealth {
-    ports = List.copyOf(ports);
+  public ServiceHealth(
+      int wanted,
+      int running,
+      int ready,
+      int starting,
+      int unhealthy,
+      List<PortProblem> ports,
+      int outdated) {
+    this(wanted, running, ready, starting, unhealthy, ports, outdated, Duration.ZERO, List.of());
   }
 
   /**

@@ -257,7 +257,8 @@ public final class Workers implements RuntimeFactory {
     /**
      * Adds a job whose code runs once in the cluster for each due time of a schedule. Runs never
      * overlap. Up to 100 runs that became due during an outage or during an earlier run are
-     * executed afterwards. A run that throws an exception is not retried.
+     * executed afterwards, unless you call {@link #skipMissedRuns} or {@link #skipOverlappingRuns}.
+     * A run that throws an exception is not retried.
      *
      * @param name the name of the job
      * @param cron the schedule, with five fields as in {@code crontab} or with six fields as in
@@ -270,6 +271,33 @@ public final class Workers implements RuntimeFactory {
      */
     public Builder scheduled(String name, String cron, ZoneId zone, Code<Call> code) {
       return add(WorkerSpecs.scheduled(name, cron, zone), WorkerImages.scheduled(code));
+    }
+
+    /**
+     * Lets a scheduled job skip the due times that pass while the cluster is down or has no leader.
+     * A run counts as missed when it is more than a minute late, or a later run is due as well. By
+     * default, up to 100 missed runs are made up.
+     *
+     * @param name the name of a scheduled job that has already been added
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if there is no scheduled job with that name
+     * @since 0.6.0
+     */
+    public Builder skipMissedRuns(String name) {
+      return customize(name, WorkerSpecs::skippingMissedRuns);
+    }
+
+    /**
+     * Lets a scheduled job skip a run that is due while an earlier run is still active. The job
+     * then cannot build up a backlog. By default, up to 100 such runs wait for their turn.
+     *
+     * @param name the name of a scheduled job that has already been added
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if there is no scheduled job with that name
+     * @since 0.6.0
+     */
+    public Builder skipOverlappingRuns(String name) {
+      return customize(name, WorkerSpecs::skippingOverlappingRuns);
     }
 
     /**

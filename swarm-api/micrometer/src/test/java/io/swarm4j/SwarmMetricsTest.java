@@ -10,7 +10,10 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.swarm4j.event.SwarmEvent;
 import io.swarm4j.micrometer.SwarmMetrics;
 import io.swarm4j.model.Constraint;
+import io.swarm4j.model.JobPolicy;
+import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.sim.SimulatedImage;
@@ -55,6 +58,21 @@ class SwarmMetricsTest {
     sim.pass(Duration.ofMillis(50)); // Meters are updated in batches.
     Meter meter = registry.get(name).tags(tags).meter();
     return meter.measure().iterator().next().getValue();
+  }
+
+  @Test
+  void aScheduleReportsHowFarItIsBehind() {
+    JobSchedule minutely = new JobSchedule("* * * * *", "UTC", null, JobSchedule.Concurrency.QUEUE);
+    create(
+        ServiceSpec.of("report", "app")
+            .withMode(new ServiceMode.ReplicatedJob(1, 1))
+            .withJob(JobPolicy.builder().schedule(minutely).build()));
+    assertThat(value("swarm.schedule.lag", "service", "report")).isZero();
+
+    sim.pass(Duration.ofMinutes(5));
+
+    assertThat(value("swarm.schedule.lag", "service", "report")).isBetween(180.0, 241.0);
+    assertThat(value("swarm.runs.stuck", "service", "report")).isZero();
   }
 
   @Test

@@ -49,6 +49,16 @@ final class Meters implements AutoCloseable {
     return keep(Gauge.builder(name, value).tags(tags).description(description).register(registry));
   }
 
+  /** Registers a gauge whose unit is seconds. */
+  Gauge seconds(String name, Tags tags, String description, Supplier<Number> value) {
+    return keep(
+        Gauge.builder(name, value)
+            .tags(tags)
+            .description(description)
+            .baseUnit("seconds")
+            .register(registry));
+  }
+
   /** Registers an untagged gauge whose unit is bytes. */
   void bytes(String name, String description, Supplier<Number> value) {
     bytes(name, Tags.empty(), description, value);

@@ -124,7 +124,15 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     } else {
       services
           .computeIfAbsent(
-              after.id(), id -> new ServiceMeters(meters, counts, usage, id, after.qualifiedName()))
+              after.id(),
+              id ->
+                  new ServiceMeters(
+                      meters,
+                      counts,
+                      usage,
+                      id,
+                      after.qualifiedName(),
+                      () -> state.delayOf(id, swarm.time().now())))
           .set(after);
     }
   }

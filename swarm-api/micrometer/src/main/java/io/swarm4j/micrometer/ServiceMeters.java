@@ -6,22 +6,34 @@ import io.swarm4j.micrometer.TaskCounts.Phase;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.internal.ScheduleDelay;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
 
 /**
- * The meters of one service: its tasks by state, its desired number of tasks, and its resource
- * usage.
+ * The meters of one service: its tasks by state, its desired number of tasks, its resource usage,
+ * and the delay of a job.
  */
 final class ServiceMeters implements AutoCloseable {
   private final Meters meters;
   private final List<Meter> own = new ArrayList<>();
+  private final String name;
+  private final Supplier<ScheduleDelay> delay;
   private volatile int wanted;
+  private boolean hasJobMeters;
 
   ServiceMeters(
-      Meters meters, TaskCounts tasks, UsageMeters usage, ServiceId service, String name) {
+      Meters meters,
+      TaskCounts tasks,
+      UsageMeters usage,
+      ServiceId service,
+      String name,
+      Supplier<ScheduleDelay> delay) {
+    this.name = name;
+    this.delay = delay;
     this.meters = meters;
     own.addAll(usage.ofService(service, name));
     for (Phase phase : Phase.values()) {
@@ -47,6 +59,26 @@ final class ServiceMeters implements AutoCloseable {
 
   void set(Service service) {
     wanted = service.spec().mode() instanceof ServiceMode.Replicated mode ? mode.replicas() : -1;
+    if (service.spec().mode().isJob() && !hasJobMeters) {
+      hasJobMeters = true;
+      addJobMeters();
+    }
+  }
+
+  private void addJobMeters() {
+    Tags tags = Tags.of("service", name);
+    own.add(
+        meters.seconds(
+            "swarm.schedule.lag",
+            tags,
+            "How far a job is behind its schedule",
+            () -> delay.get().lag().toMillis() / 1000.0));
+    own.add(
+        meters.gauge(
+            "swarm.runs.stuck",
+            tags,
+            "Tasks of a job that were told to stop and have not ended",
+            () -> delay.get().stuck().size()));
   }
 
   @Override

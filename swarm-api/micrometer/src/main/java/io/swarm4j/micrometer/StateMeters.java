@@ -7,7 +7,10 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.RolloutRecord;
 import io.swarm4j.model.RolloutRecord.Outcome;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.internal.ScheduleDelay;
 import io.swarm4j.store.View;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -81,6 +84,14 @@ final class StateMeters {
         .filter(service -> !service.rollouts().isEmpty())
         .filter(service -> service.rollouts().get(0).outcome() == outcome)
         .count();
+  }
+
+  ScheduleDelay delayOf(ServiceId id, Instant now) {
+    View current = view;
+    Service service = current.service(id);
+    return service == null
+        ? ScheduleDelay.NONE
+        : ScheduleDelay.of(service, current.tasksOf(id), now);
   }
 
   void set(View newest) {

@@ -21,8 +21,8 @@ import java.lang.annotation.Target;
  * </pre>
  *
  * <p>The method must return {@code void}, and may have a {@link io.swarm4j.Call} parameter. Runs
- * never overlap, and runs that were missed during an outage are executed afterwards. See {@code
- * docs/workers.md} in the manual.
+ * never overlap, and by default runs that were missed during an outage are executed afterwards. See
+ * {@code docs/workers.md} in the manual.
  *
  * @see io.swarm4j.Workers.Builder#scheduled(String, String, java.time.ZoneId,
  *     io.swarm4j.Workers.Code)
@@ -56,4 +56,22 @@ public @interface Cron {
    * @return the name, or an empty string to use the name of the method
    */
   String name() default "";
+
+  /**
+   * Whether the due times that pass while the cluster is down or has no leader are skipped. By
+   * default, up to 100 of them are made up.
+   *
+   * @return true to skip missed runs
+   * @since 0.6.0
+   */
+  boolean skipMissedRuns() default false;
+
+  /**
+   * Whether a run is skipped if it is due while an earlier run is still active, as with Spring's
+   * {@code @Scheduled}. By default, up to 100 such runs wait for their turn.
+   *
+   * @return true to skip overlapping runs
+   * @since 0.6.0
+   */
+  boolean skipOverlappingRuns() default false;
 }

@@ -38,11 +38,12 @@ record SwarmCondition(boolean up, Map<String, Object> details) {
     try {
       // The services of tenants do not affect the health of this application.
       for (Service service : swarm.view().in(swarm.scope()).services()) {
-        if (service.isRemoved() || service.spec().mode().isJob()) {
-          continue;
-        }
-        ServiceHealth health = healthOf(swarm, service);
-        if (health != null) {
+        ServiceHealth health = service.isRemoved() ? null : healthOf(swarm, service);
+        if (health != null && service.spec().mode().isJob()) {
+          if (!health.runProblems().isEmpty()) {
+            details.put(service.name(), health.runProblems());
+          }
+        } else if (health != null) {
           healths.put(service.name(), health);
           details.put(service.name(), health.ready() + " of " + health.wanted() + " tasks ready");
           up &= health.ready() > 0 || health.wanted() == 0;

@@ -156,6 +156,12 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
             resolve(cron.value()),
             ZoneId.of(resolve(cron.zone())),
             new AsCode<>());
+        if (cron.skipMissedRuns()) {
+          builder.skipMissedRuns(name(cron.name()));
+        }
+        if (cron.skipOverlappingRuns()) {
+          builder.skipOverlappingRuns(name(cron.name()));
+        }
       }
     } catch (InvalidSpecException | DateTimeException | IllegalArgumentException wrong) {
       throw new BeanInitializationException(this + ": " + wrong.getMessage(), wrong);

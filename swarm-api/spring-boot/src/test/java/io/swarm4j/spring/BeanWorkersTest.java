@@ -9,6 +9,7 @@ import io.swarm4j.Lease;
 import io.swarm4j.Shard;
 import io.swarm4j.Swarm;
 import io.swarm4j.Workers;
+import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.Service;
 import java.time.Duration;
 import java.util.List;
@@ -200,6 +201,21 @@ class BeanWorkersTest {
   static class WrongCron {
     @Cron("0 0 25 * * *")
     void report() {}
+  }
+
+  static class Skipping {
+    @Cron(value = "@daily", skipMissedRuns = true, skipOverlappingRuns = true)
+    void report() {}
+  }
+
+  @Test
+  void aScheduleCanSkipMissedAndOverlappingRuns() {
+    try (AnnotationConfigApplicationContext context = context(Skipping.class)) {
+      context.refresh();
+
+      assertThat(context.getBean(Workers.class).specs().get(0).job().schedule())
+          .isEqualTo(JobSchedule.of("@daily"));
+    }
   }
 
   static class WrongZone {

@@ -8,6 +8,7 @@ import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.records.Owners;
 import io.swarm4j.internal.records.Receipts;
 import io.swarm4j.internal.workers.DeclaredServices;
+import io.swarm4j.internal.workers.ScheduleWarnings;
 import io.swarm4j.network.allocator.Allocator;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.allocator.OverlayKeys;
@@ -76,6 +77,7 @@ public final class Components {
         new DeclaredServices(),
         new PayloadChanges(),
         new JobScheduler(CronCalendar.INSTANCE),
+        new ScheduleWarnings(),
         new CallQueue(),
         // The updater must precede the reconcilers that replace tasks. If a failed task makes the
         // updater pause an update, they then already see the pause.

@@ -20,6 +20,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.model.internal.ReleaseLabels;
+import io.swarm4j.model.internal.ScheduleDelay;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
@@ -416,7 +417,16 @@ public record Convergences(
         unhealthy += health != null && health.state() == TaskHealth.State.UNHEALTHY ? 1 : 0;
       }
     }
+    ScheduleDelay delay = ScheduleDelay.of(service, view.tasksOf(service.id()), now);
     return new ServiceHealth(
-        Tally.wanted(view, service), running, ready, starting, unhealthy, ports, outdated);
+        Tally.wanted(view, service),
+        running,
+        ready,
+        starting,
+        unhealthy,
+        ports,
+        outdated,
+        delay.lag(),
+        delay.problems(service));
   }
 }

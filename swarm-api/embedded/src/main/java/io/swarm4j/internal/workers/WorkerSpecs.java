@@ -22,6 +22,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -69,6 +70,29 @@ public final class WorkerSpecs {
   public static ServiceSpec scheduled(String name, String cron, ZoneId zone) {
     JobSchedule schedule = new JobSchedule(cron, id(zone), MissedRuns.RUN_ALL, Concurrency.QUEUE);
     return checked(job(name, "scheduled", JobPolicy.builder().schedule(schedule).build()));
+  }
+
+  public static ServiceSpec skippingMissedRuns(ServiceSpec spec) {
+    JobSchedule old = scheduleOf(spec);
+    return with(spec, new JobSchedule(old.cron(), old.zone(), MissedRuns.SKIP, old.concurrency()));
+  }
+
+  public static ServiceSpec skippingOverlappingRuns(ServiceSpec spec) {
+    JobSchedule old = scheduleOf(spec);
+    return with(
+        spec, new JobSchedule(old.cron(), old.zone(), old.missedRuns(), Concurrency.FORBID));
+  }
+
+  private static JobSchedule scheduleOf(ServiceSpec spec) {
+    JobSchedule schedule = spec.effectiveJob().schedule();
+    Check.of("Workers")
+        .that(schedule != null, "name", spec.name(), "the name of a worker that has a schedule")
+        .orThrow();
+    return Objects.requireNonNull(schedule);
+  }
+
+  private static ServiceSpec with(ServiceSpec spec, JobSchedule schedule) {
+    return spec.withJob(spec.effectiveJob().withSchedule(schedule));
   }
 
   /**
