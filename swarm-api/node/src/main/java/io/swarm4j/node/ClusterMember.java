@@ -56,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,7 +86,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private final long instance = Chance.secure().nextLong();
   private final AtomicBoolean started = new AtomicBoolean();
   private final Set<String> addressesWithOtherSecret = ConcurrentHashMap.newKeySet();
-  private final SwarmNode node;
+  private final NodeOperations node;
+  private final Supplier<List<String>> troublesOfNode;
+  private final Runnable onMember;
   private final NodeSettings settings;
   private final NodeDirectory directory;
   private final MemberList members;
@@ -109,7 +112,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private final Formation formation;
   private final DeferredBackend backend;
   private final Host host;
+
+  /** The progress that the {@link FormationFile} records, which the other members are told. */
   private volatile Phase phase = Phase.EMPTY;
+
   private volatile @Nullable NodeIdentity identity;
   private volatile boolean closing;
 
@@ -119,13 +125,23 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
    */
   private @Nullable NodeServer formationServer;
 
+  /**
+   * Creates the member, which does nothing until {@link #start} is called.
+   *
+   * @param troublesOfNode returns the problems that the node reports to the application
+   * @param onMember runs whenever the node has become usable
+   */
   ClusterMember(
-      SwarmNode node,
+      NodeOperations node,
       NodeSettings settings,
       NodeDirectory directory,
       MemberList members,
       List<String> secrets,
-      @Nullable ClusterId requiredClusterId) {
+      @Nullable ClusterId requiredClusterId,
+      Supplier<List<String>> troublesOfNode,
+      Runnable onMember) {
+    this.troublesOfNode = troublesOfNode;
+    this.onMember = onMember;
     this.requiredClusterId = requiredClusterId;
     this.node = node;
     this.settings = settings;
@@ -183,7 +199,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     Memory memory = directory.savedMembership();
     phase = memory == null ? Phase.EMPTY : file.phase();
     if (memory != null && (directory.isLocked() || belongsToConfiguredMembers(memory))) {
-      node.resume();
+      resumeNode();
       return;
     }
     identity = memory == null ? null : checked(directory.credentials().identity());
@@ -226,31 +242,44 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
    * Prepares a node that is about to start. The node's server then also answers the requests that
    * the other cluster members send in order to form a swarm.
    */
-  void prepare(MemberNode fresh) {
+  private void prepare(MemberNode fresh) {
     // Checks that the node belongs to the configured cluster. This must happen before the node
     // answers any request.
     identity = checked(fresh.identity());
     fresh.shareWith(service, host.options().audit());
   }
 
-  /**
-   * Called when this node has started running in a swarm. The node has either just created or
-   * joined the swarm, or has resumed from its data directory.
-   */
-  void running(MemberNode member) {
+  private void resumeNode() {
+    if (node.resume(this::prepare)) {
+      continueAfterResume();
+    }
+  }
+
+  /** Unlocks the node, and resumes it as a member of this cluster. */
+  void unlock(String key) {
+    node.unlock(key, this::prepare);
+    continueAfterResume();
+  }
+
+  private void continueAfterResume() {
     if (phase == Phase.FORMED) {
-      open(member);
+      markFormed();
     }
     startFormation();
   }
 
-  private void open(MemberNode member) {
+  /** Records on disk that the cluster has formed, and then lets the application use the node. */
+  private void markFormed() {
     if (phase != Phase.FORMED || !file.hasList(members)) {
       file.save(Phase.FORMED, members);
     }
     phase = Phase.FORMED;
-    member.formed(backend::use);
-    node.becameMember();
+    node.confirm(backend::use);
+    onMember.run();
+  }
+
+  private @Nullable MemberNode member() {
+    return node.status().member();
   }
 
   /**
@@ -259,10 +288,6 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
    */
   Host host() {
     return host;
-  }
-
-  boolean isFormed() {
-    return phase == Phase.FORMED;
   }
 
   MemberList members() {
@@ -277,7 +302,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     return new UnavailableException(
         closing
             ? "this node is closed"
-            : "this member is not part of its cluster yet: " + String.join("; ", node.troubles()));
+            : "this member is not part of its cluster yet: "
+                + String.join("; ", troublesOfNode.get()));
   }
 
   @Override
@@ -289,7 +315,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   private Activity activity() {
-    MemberNode member = node.member();
+    MemberNode member = member();
     if (member == null) {
       return Activity.STOPPED;
     }
@@ -304,7 +330,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   private @Nullable ManagerPart manager() {
-    MemberNode member = node.member();
+    MemberNode member = member();
     return member == null ? null : member.manager();
   }
 
@@ -319,7 +345,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     return work.call(
         () -> {
           List<String> addresses = MemberLists.resolve(members);
-          MemberNode member = node.member();
+          MemberNode member = member();
           if (member != null) {
             // Gives the node the current addresses of all cluster members as further addresses to
             // try. The node thus finds the managers even if all their addresses have changed at
@@ -369,7 +395,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     return step(
         () -> {
           LOG.info("no member of {} has stored state, so this member creates the swarm", members);
-          enter(() -> node.found(at(ownAddress), settings.cluster(), Availability.ACTIVE));
+          enterSwarm(
+              () ->
+                  node.create(
+                      at(ownAddress), settings.cluster(), Availability.ACTIVE, this::prepare));
         });
   }
 
@@ -388,9 +417,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
                     + leader
                     + " has a free manager position for this member");
           }
-          enter(() -> node.settle(at(ownAddress), Joining.Result.of(pair, admission)));
+          enterSwarm(
+              () -> node.join(at(ownAddress), Joining.Result.of(pair, admission), this::prepare));
           if (reply.standing().phase() == Phase.FORMED) {
-            openMember();
+            confirmFormation();
           }
         });
   }
@@ -409,7 +439,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
    * {@code ENTERING} to disk. If the process restarts before {@code entry} has succeeded, that
    * marker makes it start over with an empty data directory.
    */
-  private void enter(Runnable entry) {
+  private void enterSwarm(Runnable entry) {
     file.save(Phase.ENTERING, members);
     phase = Phase.ENTERING;
     try {
@@ -436,13 +466,13 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
 
   @Override
   public CompletionStage<?> confirm() {
-    return step(this::openMember);
+    return step(this::confirmFormation);
   }
 
-  private void openMember() {
-    MemberNode member = node.member();
+  private void confirmFormation() {
+    MemberNode member = member();
     if (member != null) {
-      open(member);
+      markFormed();
       LOG.info(
           "this node is a member of the cluster {}, whose id is {}",
           members,
@@ -456,7 +486,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
         () -> {
           try {
             stopListening();
-            node.resume();
+            resumeNode();
           } catch (RuntimeException failed) {
             listen();
             throw failed;

@@ -11,36 +11,22 @@ import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
-import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.Bootstrap;
+import io.swarm4j.node.NodeOperations.Preparation;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
-import io.swarm4j.node.internal.NodeLifecycle;
-import io.swarm4j.node.internal.NodeLifecycle.Operation;
 import io.swarm4j.node.internal.NodeLifecycle.State;
 import io.swarm4j.node.internal.NodeLifecycle.Status;
 import io.swarm4j.node.internal.Recovery;
 import io.swarm4j.node.internal.config.AddressSelection;
-import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeDirectory;
-import io.swarm4j.node.internal.config.NodeDirectory.Memory;
 import io.swarm4j.node.internal.config.NodeSettings;
-import io.swarm4j.node.internal.config.Relocation;
-import io.swarm4j.node.internal.membership.DataPlanes;
-import io.swarm4j.node.internal.membership.Joining;
-import io.swarm4j.node.internal.membership.ManagerGroup;
-import io.swarm4j.node.internal.membership.ManagerLoss;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
-import io.swarm4j.node.internal.pki.OwnCredentials;
-import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeIdentity;
-import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Time;
-import io.swarm4j.time.internal.Failures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,14 +35,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs this process as one node of a swarm that spans several processes or machines. The node
@@ -88,12 +69,9 @@ import org.slf4j.LoggerFactory;
  * <p>See {@code docs/cluster.md} and {@code docs/processes.md} in the manual.
  */
 public final class SwarmNode implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SwarmNode.class);
-
   private final NodeSettings configuredSettings;
   private final NodeDirectory directory;
-  private final List<String> seeds;
-  private final NodeLifecycle<MemberNode> lifecycle;
+  private final NodeOperations operations;
   private final Closeables background = new Closeables();
   private final CompletableFuture<@Nullable Void> membership = new CompletableFuture<>();
 
@@ -101,28 +79,9 @@ public final class SwarmNode implements AutoCloseable {
   private volatile @Nullable ClusterMember clusterMember;
 
   SwarmNode(NodeSettings settings, NodeDirectory directory, List<String> seeds) {
-    this.seeds = seeds;
     this.configuredSettings = settings;
     this.directory = directory;
-    this.lifecycle =
-        new NodeLifecycle<>(
-            settings.time().newLoop("swarm-" + settings.hostname() + "-lifecycle"),
-            member -> restingState(directory, member));
-  }
-
-  private static State restingState(NodeDirectory directory, @Nullable MemberNode member) {
-    if (member != null) {
-      return member.manager() == null ? State.WORKER : State.MANAGER;
-    }
-    try {
-      if (directory.isLocked()) {
-        return State.LOCKED;
-      }
-      return directory.savedMembership() == null ? State.NO_SWARM : State.SUSPENDED;
-    } catch (RuntimeException unreadable) {
-      // The operation that reads the directory next reports the damage.
-      return State.SUSPENDED;
-    }
+    this.operations = new NodeOperations(settings, directory, seeds);
   }
 
   /**
@@ -143,92 +102,31 @@ public final class SwarmNode implements AutoCloseable {
   void form(
       MemberList members, List<String> secrets, @Nullable ClusterId required, boolean recovered) {
     ClusterMember cluster =
-        new ClusterMember(this, configuredSettings, directory, members, secrets, required);
+        new ClusterMember(
+            operations,
+            configuredSettings,
+            directory,
+            members,
+            secrets,
+            required,
+            this::troubles,
+            () -> membership.complete(null));
     clusterMember = background.own(cluster);
     cluster.start(recovered);
   }
 
   /**
-   * Starts this node again as part of the swarm that is recorded in its data directory. Does
-   * nothing if no swarm is recorded there, or if this node is a manager that still needs its unlock
-   * key.
+   * Resumes the swarm in the data directory of a node without a list of members, if there is one.
    */
   void resume() {
-    if (directory.savedMembership() == null) {
-      return;
-    }
-    if (isLocked()) {
-      LOG.warn("this manager is locked: unlock it with the swarm's unlock key");
-      return;
-    }
-    announce(lifecycle.call(Operation.RESUME, this::resume));
-  }
-
-  private MemberNode resume(NodeLifecycle<MemberNode>.Transition transition) {
-    NodeSettings settings =
-        configuredSettings.with(
-            Relocation.atStart(directory, configuredSettings.addresses(), seeds),
-            configuredSettings.cluster());
-    Memory memory = Objects.requireNonNull(directory.savedMembership());
-    DataPlanes.requireNoOther(settings, memory.address());
-    OwnCredentials own = new OwnCredentials(directory, directory.credentials());
-    TlsWarmUp.end();
-    MemberNode resumed = new MemberNode(settings, directory, own, memory, lifecycle);
-    begin(
-        transition,
-        resumed,
-        () -> {
-          ManagerGroup group =
-              resumed.identity().role() == NodeRole.MANAGER
-                  ? ManagerGroup.rejoin(settings, own, directory, memory)
-                  : null;
-          if (group != null) {
-            resumed.manage(group);
-          } else if (resumed.identity().role() == NodeRole.MANAGER) {
-            // The node has a manager's certificate but no Raft log, so it stopped in the middle of
-            // its promotion. Renewing the certificate fetches the Raft credentials and repeats the
-            // promotion.
-            resumed.renewSoon();
-          }
-        });
-    NodeIdentity identity = resumed.identity();
-    LOG.info("this node resumes as node {} of swarm {}", identity.node(), identity.cluster());
-    return resumed;
-  }
-
-  private void begin(
-      NodeLifecycle<MemberNode>.Transition transition, MemberNode fresh, Runnable work) {
-    ClusterMember cluster = clusterMember;
-    try {
-      fresh.alsoTry(seeds);
-      if (cluster != null) {
-        cluster.prepare(fresh);
-      }
-      work.run();
-      fresh.start();
-      transition.attach(fresh);
-    } catch (Throwable failed) {
-      Closeables.undoAfter(failed, fresh::close);
-      throw failed;
+    if (operations.resume(Preparation.NONE)) {
+      membership.complete(null);
     }
   }
 
-  /**
-   * Notifies cluster formation, or else the application, that the node has started in a swarm. This
-   * method is called after the transition has ended, so that the node is a member by then.
-   */
-  private NodeIdentity announce(MemberNode started) {
-    ClusterMember cluster = clusterMember;
-    if (cluster != null) {
-      cluster.running(started);
-    } else {
-      becameMember();
-    }
-    return started.identity();
-  }
-
-  void becameMember() {
+  private NodeIdentity becameMember(MemberNode started) {
     membership.complete(null);
+    return started.identity();
   }
 
   /**
@@ -237,32 +135,16 @@ public final class SwarmNode implements AutoCloseable {
    * their swarm.
    */
   @Nullable MemberNode member() {
-    return lifecycle.status().member();
+    return operations.status().member();
   }
 
   State state() {
-    return lifecycle.status().state();
+    return operations.status().state();
   }
 
   /** Preloads the TLS classes in the background, while the node waits for init or join. */
   void warmUp() {
     background.own(TlsWarmUp.begin(configuredSettings));
-  }
-
-  /**
-   * Makes this node leave its swarm without notifying a manager, and clears the node's data
-   * directory.
-   */
-  void discard() {
-    lifecycle.run(Operation.DISCARD, this::forgetMembership);
-  }
-
-  /** Stops the node's components, if it has any, and deletes its membership from the disk. */
-  private void forgetMembership(NodeLifecycle<MemberNode>.Transition transition) {
-    MemberNode leaving = transition.member();
-    Joining.await(transition.detach());
-    Closeables.quietly(leaving);
-    directory.clear();
   }
 
   /**
@@ -272,8 +154,7 @@ public final class SwarmNode implements AutoCloseable {
    * @return true if this node is a member
    */
   public boolean isMember() {
-    ClusterMember cluster = clusterMember;
-    return member() != null && (cluster == null || cluster.isFormed());
+    return operations.status().isUsable();
   }
 
   /**
@@ -340,64 +221,13 @@ public final class SwarmNode implements AutoCloseable {
    */
   public NodeIdentity init(EntryOptions options, ClusterSpec cluster) {
     requireUnconfigured();
-    return found(addresses(options), cluster, options.availability());
+    return becameMember(
+        operations.create(addresses(options), cluster, options.availability(), Preparation.NONE));
   }
 
   private AddressSelection addresses(EntryOptions options) {
     return AddressSelection.of(configuredSettings.addresses())
         .with(options.listen(), options.advertise(), options.dataAddress());
-  }
-
-  NodeIdentity found(AddressSelection named, ClusterSpec cluster, Availability availability) {
-    return announce(
-        lifecycle.call(
-            Operation.CREATE, transition -> found(transition, named, cluster, availability)));
-  }
-
-  private MemberNode found(
-      NodeLifecycle<MemberNode>.Transition transition,
-      AddressSelection named,
-      ClusterSpec cluster,
-      Availability availability) {
-    AddressSelection places = named.settle(List.of());
-    NodeSettings chosen = configuredSettings.with(places.inUse(), cluster);
-    DataPlanes.requireAddress(chosen);
-    TlsWarmUp.end();
-    Bootstrap bootstrap = Bootstrap.prepare(chosen);
-    OwnCredentials own = new OwnCredentials(directory, bootstrap.credentials());
-    Memory nobody = new Memory(chosen.hostname(), "", List.of());
-    return enter(
-        transition,
-        places,
-        own,
-        () -> new MemberNode(chosen, directory, own, nobody, lifecycle),
-        fresh -> {
-          ManagerPart part = fresh.manage(ManagerGroup.found(chosen, own, directory));
-          directory.save(bootstrap.writeFirstState(part, fresh.host(), availability));
-        });
-  }
-
-  /**
-   * Makes this node a member of a swarm, by saving its addresses and credentials and then starting
-   * its components. If a step fails, the data directory is cleared, so that the node is not left as
-   * a partial member.
-   */
-  private MemberNode enter(
-      NodeLifecycle<MemberNode>.Transition transition,
-      AddressSelection places,
-      OwnCredentials own,
-      Supplier<MemberNode> parts,
-      Consumer<MemberNode> work) {
-    try {
-      directory.save(places);
-      directory.save(own.credentials());
-      MemberNode fresh = parts.get();
-      begin(transition, fresh, () -> work.accept(fresh));
-      return fresh;
-    } catch (Throwable failed) {
-      Closeables.undoAfter(failed, directory::clear);
-      throw failed;
-    }
   }
 
   /**
@@ -459,79 +289,8 @@ public final class SwarmNode implements AutoCloseable {
   public NodeIdentity join(
       String token, List<String> managers, @Nullable NodeRole role, EntryOptions options) {
     requireUnconfigured();
-    return announce(
-        lifecycle.call(
-            Operation.JOIN, transition -> join(transition, token, managers, role, options)));
-  }
-
-  private MemberNode join(
-      NodeLifecycle<MemberNode>.Transition transition,
-      String token,
-      List<String> managers,
-      @Nullable NodeRole role,
-      EntryOptions options) {
-    JoinToken parsed = JoinToken.parse(token);
-    List<HostPort> addresses = managers.stream().map(HostPort::parse).toList();
-    AddressSelection places = addresses(options).settle(managers);
-    NodeSettings chosen = configuredSettings.with(places.inUse(), configuredSettings.cluster());
-    DataPlanes.requireAddress(chosen);
-    TlsWarmUp.end();
-    return settle(
-        transition,
-        chosen,
-        places,
-        Joining.join(
-            chosen, parsed, addresses, role, options.availability(), transition::cancelOnClose));
-  }
-
-  /**
-   * Starts this node as a member of the swarm. This variant is for a node that was built with a
-   * list of members, and is called after the leader has admitted the node.
-   */
-  void settle(AddressSelection named, Joining.Result admitted) {
-    announce(
-        lifecycle.call(
-            Operation.JOIN,
-            transition -> {
-              AddressSelection places = named.settle(admitted.managers());
-              NodeSettings chosen =
-                  configuredSettings.with(places.inUse(), configuredSettings.cluster());
-              return settle(transition, chosen, places, admitted);
-            }));
-  }
-
-  /**
-   * Starts this node's components after the managers have accepted its join request. If the start
-   * fails, asks the managers to undo the join.
-   */
-  private MemberNode settle(
-      NodeLifecycle<MemberNode>.Transition transition,
-      NodeSettings chosen,
-      AddressSelection places,
-      Joining.Result joined) {
-    Memory memory = new Memory(chosen.hostname(), joined.address(), joined.managers());
-    OwnCredentials own = new OwnCredentials(directory, joined.credentials());
-    try {
-      return enter(
-          transition,
-          places,
-          own,
-          () -> {
-            DataPlanes.requireSame(chosen, joined.address());
-            directory.save(memory);
-            return new MemberNode(chosen, directory, own, memory, lifecycle);
-          },
-          fresh -> {
-            if (joined.group() != null) {
-              transition.cancelOnClose(fresh.calls());
-              fresh.awaitGroupMembership(
-                  fresh.manage(ManagerGroup.enter(chosen, own, directory, joined.group())));
-            }
-          });
-    } catch (Throwable failed) {
-      Closeables.undoAfter(failed, () -> Joining.withdraw(chosen, joined));
-      throw failed;
-    }
+    return becameMember(
+        operations.join(addresses(options), token, managers, role, options.availability()));
   }
 
   /**
@@ -546,71 +305,17 @@ public final class SwarmNode implements AutoCloseable {
    */
   public void leave(boolean force) {
     requireUnconfigured();
-    if (force && state() == State.CLOSED && deleteMembershipOfClosedNode()) {
-      return;
-    }
-    lifecycle.run(
-        force ? Operation.FORCE_LEAVE : Operation.LEAVE,
-        transition -> {
-          // A node that is locked or could not resume has no components, so it cannot notify a
-          // manager.
-          MemberNode leaving = transition.member();
-          if (leaving != null) {
-            signOff(leaving, force);
-          }
-          forgetMembership(transition);
-        });
-  }
-
-  /**
-   * Deletes the membership from the data directory, and returns whether there was one. The
-   * directory is locked again for this purpose, because another node may be using it by now.
-   */
-  private boolean deleteMembershipOfClosedNode() {
-    try (NodeDirectory reopened = NodeDirectory.open(configuredSettings.directory())) {
-      boolean found = restingState(reopened, null) != State.NO_SWARM;
-      if (found) {
-        reopened.clear();
-      }
-      return found;
-    }
-  }
-
-  /** Stops the tasks of a node that leaves its swarm, and notifies the managers. */
-  private static void signOff(MemberNode leaving, boolean force) {
-    ManagerPart part = leaving.manager();
-    if (part != null && !force && !leaving.isRemoved()) {
-      throw new UnavailableException(
-          "You are attempting to leave the swarm on a node that is participating as a manager. "
-              + ManagerLoss.of(part.view())
-              + " Use `--force` to ignore this message.");
-    }
-    leaving.endTasks(Host.CLOSE_LIMIT);
-    if (!isLastManager(leaving) && !leaving.isRemoved()) {
-      try {
-        leaving.notifyLeave().toCompletableFuture().join();
-      } catch (CompletionException unheard) {
-        LOG.warn(
-            "no manager could be notified that this node leaves the swarm; remove the node on a"
-                + " manager: {}",
-            Failures.cause(unheard).getMessage());
-      }
-    }
-  }
-
-  private static boolean isLastManager(MemberNode leaving) {
-    ManagerPart part = leaving.manager();
-    return part != null && ManagerLoss.of(part.view()).isTotal();
+    operations.leave(force);
   }
 
   private MemberNode requireMember() {
-    Status<MemberNode> status = lifecycle.status();
+    Status<MemberNode> status = operations.status();
     MemberNode present = status.member();
     ClusterMember cluster = clusterMember;
     if (cluster != null
         && status.state() != State.LOCKED
         && !status.state().isClosingOrClosed()
-        && (present == null || !cluster.isFormed())) {
+        && !status.isUsable()) {
       throw cluster.notReadyError();
     }
     if (present == null) {
@@ -781,13 +486,13 @@ public final class SwarmNode implements AutoCloseable {
    * @throws io.swarm4j.model.InvalidSpecException if the key is malformed
    */
   public void unlock(String key) {
-    announce(
-        lifecycle.call(
-            Operation.UNLOCK,
-            transition -> {
-              directory.unlock(UnlockKey.parse(key));
-              return Closeables.startOrUndo(() -> resume(transition), directory::relock);
-            }));
+    ClusterMember cluster = clusterMember;
+    if (cluster != null) {
+      cluster.unlock(key);
+    } else {
+      operations.unlock(key, Preparation.NONE);
+      membership.complete(null);
+    }
   }
 
   /**
@@ -903,7 +608,7 @@ public final class SwarmNode implements AutoCloseable {
    * @since 0.2.0
    */
   public List<String> troubles() {
-    Status<MemberNode> status = lifecycle.status();
+    Status<MemberNode> status = operations.status();
     State state = status.state();
     MemberNode present = status.member();
     ClusterMember cluster = clusterMember;
@@ -912,7 +617,10 @@ public final class SwarmNode implements AutoCloseable {
       return List.of(state.description());
     }
     List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.troubles());
-    if (present != null && isMember()) {
+    if (state == State.FORMING && found.isEmpty()) {
+      found.add(state.description());
+    }
+    if (present != null && status.isUsable()) {
       found.addAll(present.troubles());
       ManagerPart part = present.manager();
       if (part != null) {
@@ -1032,7 +740,7 @@ public final class SwarmNode implements AutoCloseable {
         "swarm-" + hostname() + "-",
         () ->
             Closeables.runAll(
-                this::stopFormation, () -> lifecycle.close(member -> release(member, bounded))));
+                this::stopFormation, () -> operations.close(member -> release(member, bounded))));
   }
 
   private void stopFormation() {

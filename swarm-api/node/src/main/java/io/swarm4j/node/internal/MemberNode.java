@@ -145,12 +145,8 @@ public final class MemberNode implements AutoCloseable {
   private volatile AuditTrail audit;
   private volatile @Nullable MeetService members;
 
-  /**
-   * Completes when this node's agent may start. A node that forms a cluster from a configured list
-   * of managers waits until that cluster has formed. Any other node does not wait.
-   */
-  private volatile CompletableFuture<@Nullable Void> agentMayStart =
-      CompletableFuture.completedFuture(null);
+  /** Whether this node belongs to a cluster that has not finished forming. */
+  private volatile boolean awaitsFormation;
 
   private volatile boolean closed;
 
@@ -422,7 +418,7 @@ public final class MemberNode implements AutoCloseable {
   public void shareWith(MeetService others, AuditTrail ofFacade) {
     members = others;
     audit = ofFacade;
-    agentMayStart = new CompletableFuture<>();
+    awaitsFormation = true;
   }
 
   /**
@@ -435,7 +431,13 @@ public final class MemberNode implements AutoCloseable {
    */
   public void formed(Consumer<@Nullable Host> listener) {
     supervisor.onHostChange(listener);
-    agentMayStart.complete(null);
+    awaitsFormation = false;
+    afterOwnElection(agent::start);
+  }
+
+  /** Returns whether {@link #formed} has yet to be called for this member of a cluster. */
+  public boolean awaitsFormation() {
+    return awaitsFormation;
   }
 
   /**
@@ -515,13 +517,30 @@ public final class MemberNode implements AutoCloseable {
     if (dataPlane != null) {
       dataPlane.start();
     }
+    if (!awaitsFormation) {
+      afterOwnElection(agent::start);
+    }
+    afterOwnElection(this::reportToLeader);
+  }
+
+  /**
+   * Runs a step that contacts the leader, unless the node is closed first. The only manager of a
+   * swarm briefly waits until it leads, because the step would otherwise fail and back off.
+   */
+  private void afterOwnElection(Runnable step) {
+    CompletableFuture<@Nullable Void> first = new CompletableFuture<>();
     ManagerPart part = manager();
     if (part == null || !part.isOnlyManager() || part.manager().isLeading()) {
-      connectToLeader(part);
+      step.run();
       return;
     }
-    CompletableFuture<@Nullable Void> first = new CompletableFuture<>();
-    Callbacks.thenRun(first, () -> connectToLeader(part));
+    Callbacks.thenRun(
+        first,
+        () -> {
+          if (!closed) {
+            step.run();
+          }
+        });
     part.leads().thenRun(() -> agentLoop.execute(() -> first.complete(null)));
     agentLoop.schedule(ALONE_LIMIT, () -> first.complete(null));
   }
@@ -532,15 +551,12 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Starts the agent. If the node was drained for its previous shutdown, asks the leader to make it
-   * active again. If the node is a manager, also reports the manager's address to the leader.
+   * If the node was drained for its previous shutdown, asks the leader to make it active again. If
+   * the node is a manager, also reports the manager's address to the leader.
    */
-  private void connectToLeader(@Nullable ManagerPart part) {
-    if (closed) {
-      return;
-    }
-    Callbacks.thenRun(agentMayStart, agent::start);
+  private void reportToLeader() {
     endDrain();
+    ManagerPart part = manager();
     if (part != null) {
       supervisor.announceUntilAccepted(part);
     }

@@ -55,6 +55,11 @@ public final class NodeLifecycle<M> {
     JOINING("this node is joining a swarm"),
     /** The node is starting again from the membership in its data directory. */
     RESUMING("this node is resuming its membership in its swarm"),
+    /**
+     * The node runs in the swarm of a cluster that has not finished forming. The swarm may still be
+     * discarded, so the application cannot use it.
+     */
+    FORMING("this node waits for its cluster to finish forming"),
     /** The node is a member that runs no manager. */
     WORKER("this node is a worker"),
     /** The node is a member that is starting its manager. */
@@ -108,6 +113,8 @@ public final class NodeLifecycle<M> {
     JOIN(State.JOINING),
     RESUME(State.RESUMING),
     UNLOCK(State.RESUMING),
+    /** Makes a cluster member usable after its cluster has formed. */
+    CONFIRM(State.FORMING),
     PROMOTE(State.PROMOTING),
     DEMOTE(State.DEMOTING),
     /** Leaves the swarm that the node is running in. */
@@ -128,12 +135,19 @@ public final class NodeLifecycle<M> {
         case CREATE, JOIN -> Set.of(State.NO_SWARM);
         case RESUME -> Set.of(State.SUSPENDED);
         case UNLOCK -> Set.of(State.LOCKED);
+        case CONFIRM -> Set.of(State.FORMING);
         case PROMOTE -> Set.of(State.WORKER);
-        case DEMOTE -> Set.of(State.MANAGER);
+        case DEMOTE -> Set.of(State.MANAGER, State.FORMING);
         case LEAVE -> Set.of(State.WORKER, State.MANAGER);
         case FORCE_LEAVE -> Set.of(State.WORKER, State.MANAGER, State.LOCKED, State.SUSPENDED);
         case DISCARD ->
-            Set.of(State.WORKER, State.MANAGER, State.LOCKED, State.SUSPENDED, State.NO_SWARM);
+            Set.of(
+                State.WORKER,
+                State.MANAGER,
+                State.LOCKED,
+                State.SUSPENDED,
+                State.NO_SWARM,
+                State.FORMING);
       };
     }
 
@@ -147,7 +161,7 @@ public final class NodeLifecycle<M> {
         case UNLOCK -> new ConflictException("swarm is not locked");
         case CREATE, JOIN ->
             new ConflictException(state == State.SUSPENDED ? NOT_RESUMED : ALREADY_MEMBER);
-        case RESUME, PROMOTE, DEMOTE, DISCARD ->
+        case RESUME, CONFIRM, PROMOTE, DEMOTE, DISCARD ->
             new ConflictException(
                 "the operation " + this + " is not possible, because " + state.description);
       };
@@ -159,7 +173,12 @@ public final class NodeLifecycle<M> {
    *
    * @param member the components that callers may use, or null if there are none in this state
    */
-  public record Status<M>(State state, @Nullable M member) {}
+  public record Status<M>(State state, @Nullable M member) {
+    /** Returns whether the application may use the node as a member of a swarm. */
+    public boolean isUsable() {
+      return member != null && state != State.FORMING;
+    }
+  }
 
   private final class Request {
     private final Operation operation;
@@ -273,7 +292,7 @@ public final class NodeLifecycle<M> {
     loop.execute(
         () ->
             granted.complete(
-                operation.origins().contains(status.state())
+                running == null && operation.origins().contains(status.state())
                     ? Optional.of(start(operation))
                     : Optional.empty()));
     return orOnceClosed(granted, late -> late.complete(Optional.empty()));
@@ -334,7 +353,9 @@ public final class NodeLifecycle<M> {
   private Transition start(Operation operation) {
     Transition transition = new Transition(status.member());
     running = transition;
-    status = new Status<>(operation.during, status.member());
+    // A forming node must not look usable while it is demoted or discarded.
+    State during = status.state() == State.FORMING ? State.FORMING : operation.during;
+    status = new Status<>(during, status.member());
     return transition;
   }
 

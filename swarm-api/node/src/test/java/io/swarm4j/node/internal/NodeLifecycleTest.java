@@ -39,7 +39,7 @@ class NodeLifecycleTest {
   }
 
   private void restIn(State state) {
-    boolean member = state == State.WORKER || state == State.MANAGER;
+    boolean member = state == State.WORKER || state == State.MANAGER || state == State.FORMING;
     resting = member ? State.NO_SWARM : state;
     lifecycle = new NodeLifecycle<>(loop, components -> resting);
     if (member) {
@@ -67,6 +67,7 @@ class NodeLifecycleTest {
     "JOIN, JOINING, NO_SWARM",
     "RESUME, RESUMING, SUSPENDED",
     "UNLOCK, RESUMING, LOCKED",
+    "CONFIRM, FORMING, FORMING",
     "PROMOTE, PROMOTING, WORKER",
     "DEMOTE, DEMOTING, MANAGER",
     "LEAVE, LEAVING, WORKER MANAGER",
@@ -87,6 +88,17 @@ class NodeLifecycleTest {
 
       assertThat(state()).isEqualTo(origin);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"CONFIRM", "DEMOTE", "DISCARD"})
+  void aFormingNodeIsUsableOnlyAfterTheOperationThatEndsItsFormation(Operation operation) {
+    restIn(State.FORMING);
+    resting = State.MANAGER;
+
+    lifecycle.run(operation, transition -> assertThat(lifecycle.status().isUsable()).isFalse());
+
+    assertThat(lifecycle.status().isUsable()).isTrue();
   }
 
   @Test
