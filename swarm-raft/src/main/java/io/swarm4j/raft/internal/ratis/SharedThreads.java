@@ -2,11 +2,13 @@ package io.swarm4j.raft.internal.ratis;
 
 import java.lang.reflect.Field;
 import java.util.List;
+import java.util.Map;
 import java.util.Timer;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
+import org.apache.ratis.util.BatchLogger;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeoutTimer;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,10 @@ public final class SharedThreads {
           timer.cancel();
         }
       }
+      // A cancelled timeout would have removed its batch of log messages, which refers to a server.
+      Field batches = BatchLogger.class.getDeclaredField("LOG_CACHE");
+      batches.setAccessible(true);
+      ((Map<?, ?>) batches.get(null)).clear();
     } catch (ReflectiveOperationException | RuntimeException inaccessible) {
       LOG.debug("the timer threads of Ratis cannot be stopped", inaccessible);
     }
