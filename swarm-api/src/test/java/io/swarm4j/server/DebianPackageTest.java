@@ -56,9 +56,19 @@ class DebianPackageTest {
       chmod +x /run/bin/systemctl /usr/sbin/policy-rc.d
       export PATH=/run/bin:$PATH
       dpkg -i --force-depends /run/1.deb
+      RUNNING
       dpkg -i --force-depends /run/2.deb
       dpkg --remove swarm4j
       sed 's/^/systemctl: /' /run/calls
+      """;
+
+  /** Pretends that a node runs that can restart in place, and records the calls of swarm4j. */
+  private static final String NEW_NODE =
+      """
+      sed -i 's|^engine = .*|engine = /run/own.sock|' /etc/swarm4j/node.conf
+      perl -MIO::Socket::UNIX -e 'IO::Socket::UNIX->new(Local => "/run/own.sock.ctl") or die'
+      printf '#!/bin/sh\\necho "swarm4j $* of swarm4j.service" >> /run/calls\\n' > /run/bin/swarm4j
+      chmod +x /run/bin/swarm4j
       """;
 
   @TempDir static Path folder;
@@ -82,14 +92,24 @@ class DebianPackageTest {
 
   @Test
   void anUpgradeRestartsTheNodeAndARemovalStopsIt() throws Exception {
-    assertThat(callsOfSystemctl(0))
+    assertThat(callsOfSystemctl(0, ""))
         .containsExactly(
             "try-restart swarm4j.service", "stop swarm4j.service", "disable swarm4j.service");
   }
 
   @Test
   void theMachinesPolicyCanForbidTheRestartAndTheStop() throws Exception {
-    assertThat(callsOfSystemctl(101)).containsExactly("disable swarm4j.service");
+    assertThat(callsOfSystemctl(101, "")).containsExactly("disable swarm4j.service");
+    assertThat(callsOfSystemctl(101, NEW_NODE)).containsExactly("disable swarm4j.service");
+  }
+
+  @Test
+  void anUpgradeRestartsANodeInPlaceIfItCan() throws Exception {
+    assertThat(callsOfSystemctl(0, NEW_NODE))
+        .containsExactly(
+            "swarm4j restart --engine /run/own.sock of swarm4j.service",
+            "stop swarm4j.service",
+            "disable swarm4j.service");
   }
 
   @Test
@@ -101,8 +121,9 @@ class DebianPackageTest {
   }
 
   /** Returns the calls that concern the node, if policy-rc.d exits with the given status. */
-  private static List<String> callsOfSystemctl(int policy) throws Exception {
-    return inOverlay(UNDER_POLICY.replace("STATUS", Integer.toString(policy)))
+  private static List<String> callsOfSystemctl(int policy, String running) throws Exception {
+    return inOverlay(
+            UNDER_POLICY.replace("STATUS", Integer.toString(policy)).replace("RUNNING", running))
         .lines()
         .filter(line -> line.startsWith("systemctl: ") && line.endsWith("swarm4j.service"))
         .map(line -> line.substring("systemctl: ".length()))

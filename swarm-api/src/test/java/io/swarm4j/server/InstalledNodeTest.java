@@ -14,6 +14,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,11 @@ class InstalledNodeTest {
 
   @BeforeEach
   void install() throws IOException {
+    installIn(home);
+  }
+
+  /** Lays out an installation that runs the classes of this build. */
+  static void installIn(Path home) throws IOException {
     for (String file : List.of("bin/swarm4j", "conf/node.conf")) {
       Files.createDirectories(home.resolve(file).getParent());
       Files.copy(ARCHIVE.resolve(file), home.resolve(file));
@@ -249,6 +255,31 @@ class InstalledNodeTest {
         .anyMatch(line -> line.contains("docker swarm join-token"))
         .noneMatch(line -> line.contains("SWMTKN") || line.contains("Ctrl-C"));
     assertThat(NodeSocket.ask(home.resolve("s"), "GET", "/_ping")).isEqualTo("OK");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void underSystemdARestartEndsWithTheStatusAtWhichTheUnitStartsTheNodeAgain() throws Exception {
+    Path notify = Files.writeString(home.resolve("bin/systemd-notify"), "#!/bin/sh\necho told");
+    assertThat(notify.toFile().setExecutable(true)).isTrue();
+    String unit =
+        """
+        export PATH="$0/bin:$PATH" NOTIFY_SOCKET="$0/notify"
+        exec swarm4j node --init --runtime process --listen 127.0.0.1:0 --data "$0/d" --engine "$0/s"
+        """;
+    Process first = start(List.of("sh", "-c", unit, home.toString()));
+    assertThat(first.inputReader(UTF_8).lines().anyMatch("told"::equals)).isTrue();
+    assertThat(Files.getPosixFilePermissions(home.resolve("s.ctl")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+
+    Process restart = start("restart", "--engine", home.resolve("s").toString());
+
+    assertThat(Files.readAllLines(ARCHIVE.resolve("systemd/swarm4j.service")))
+        .contains("RestartForceExitStatus=" + first.waitFor());
+    start(List.of("sh", "-c", unit, home.toString()));
+    assertThat(new String(restart.getInputStream().readAllBytes(), UTF_8))
+        .contains("not containers", "the node is ready");
+    assertThat(restart.waitFor()).isZero();
   }
 
   @Test

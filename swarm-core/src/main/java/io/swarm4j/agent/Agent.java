@@ -12,9 +12,12 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -51,6 +54,11 @@ public final class Agent implements AutoCloseable {
    */
   private static final Duration MAX_WAIT_FOR_WRITER = Duration.ofMinutes(1);
 
+  /** How long {@link #prepareRestart} waits for the leader's confirmation. */
+  private static final Duration MAX_WAIT_FOR_NOTICE = Duration.ofSeconds(15);
+
+  private static final Duration NOTICE_POLL = Duration.ofMillis(50);
+
   private final NodeId node;
   private final Runtime runtime;
   private final Loop loop;
@@ -67,6 +75,7 @@ public final class Agent implements AutoCloseable {
   private @Nullable TaskStreams streams;
   private AgentListener listener = AgentListener.NONE;
   private NodeDescription described = NodeDescription.UNKNOWN;
+  private Duration restartWait = Duration.ZERO;
   private volatile boolean expelled;
 
   /**
@@ -266,7 +275,17 @@ public final class Agent implements AutoCloseable {
   }
 
   private NodeDescription description() {
-    return runtime.describe().withFeatureLevel(FeatureLevel.LATEST);
+    NodeDescription own = runtime.describe().withFeatureLevel(FeatureLevel.LATEST);
+    return restartWait.isZero() ? own : RestartNotice.add(own, restartWait);
+  }
+
+  private void updateDescription() {
+    NodeDescription now = description();
+    if (!now.equals(described)) {
+      described = now;
+      listener.described(now);
+      reporter.describe(now);
+    }
   }
 
   private final class SessionListener implements ManagerConnection.Listener {
@@ -312,12 +331,7 @@ public final class Agent implements AutoCloseable {
     @Override
     public void heartbeatSent() {
       reporter.repeat();
-      NodeDescription now = description();
-      if (!now.equals(described)) {
-        described = now;
-        listener.described(now);
-        reporter.describe(now);
-      }
+      updateDescription();
       reporter.addUsageOfWithdrawn();
       reporter.scheduleReport();
     }
@@ -518,6 +532,51 @@ public final class Agent implements AutoCloseable {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.execute(() -> shutdown.shutDown(limit, done));
     return done;
+  }
+
+  /**
+   * Prepares for the replacement of this node's process, during which its tasks keep running. The
+   * agent asks the leader to wait for the node, and then accepts no new tasks. It stops the tasks
+   * whose disconnect policy needs a running agent to enforce it. The caller must then end the
+   * process without closing the runtime. This method may be called from any thread.
+   *
+   * @param wait for how long the managers leave the node's tasks in place, or zero not to ask them
+   * @return a stage that completes when the process may end. It fails with an {@link
+   *     UnavailableException} if no leader has confirmed the wait within 15 seconds, and the agent
+   *     then continues as before
+   * @since 0.6.0
+   */
+  public CompletionStage<Void> prepareRestart(Duration wait) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          announceRestart(wait);
+          awaitConfirmation(MonotonicTime.now(loop).plus(MAX_WAIT_FOR_NOTICE), done);
+        });
+    return done;
+  }
+
+  private void announceRestart(Duration wait) {
+    restartWait = wait;
+    updateDescription();
+    reporter.scheduleReport();
+  }
+
+  private void awaitConfirmation(MonotonicTime end, CompletableFuture<Void> done) {
+    if (restartWait.isZero()
+        || (connection.hasAssignments() && reporter.isDescriptionAcknowledged())) {
+      shutdown.stopLeasedTasks(done);
+    } else if (MonotonicTime.now(loop).isBefore(end)) {
+      loop.schedule(NOTICE_POLL, () -> awaitConfirmation(end, done));
+    } else {
+      announceRestart(Duration.ZERO);
+      done.completeExceptionally(
+          new UnavailableException(
+              "no leader has confirmed within "
+                  + MAX_WAIT_FOR_NOTICE.toSeconds()
+                  + " s that it will wait for this node, so the node keeps running; try again when"
+                  + " the node has a leader"));
+    }
   }
 
   /**

@@ -1,10 +1,12 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
@@ -114,6 +116,34 @@ final class AgentShutdown {
               checkAllAcknowledged();
             },
             loop);
+  }
+
+  /**
+   * Stops the tasks that may run only under a lease, because nothing could stop them while the node
+   * has no process. All other tasks keep running. See {@link Agent#prepareRestart}.
+   */
+  void stopLeasedTasks(CompletableFuture<Void> done) {
+    connection.announceClosing();
+    endAll(
+            run ->
+                needsLease(run)
+                    ? handOver(run, run.grace())
+                    : CompletableFuture.completedFuture(null),
+            RestartNotice.MAX_WAIT)
+        .whenCompleteAsync(
+            (ended, failure) -> {
+              allAcknowledged = done;
+              loop.schedule(ShutdownReport.LIMIT, () -> done.complete(null));
+              checkAllAcknowledged();
+            },
+            loop);
+  }
+
+  private static boolean needsLease(TaskRun run) {
+    return run.isLive()
+        && run.isAssigned()
+        && (run.isFenced()
+            || run.assignment().service().disconnect() instanceof DisconnectPolicy.StopAfter);
   }
 
   void checkAllAcknowledged() {

@@ -151,6 +151,12 @@ final class StatusReporter {
     return unacknowledged == null && unreported.isEmpty();
   }
 
+  /** Returns whether the leader has committed the latest description, if a session is open. */
+  boolean isDescriptionAcknowledged() {
+    return unreportedDescription == null
+        && (unacknowledged == null || unacknowledged.description() == null);
+  }
+
   /** Passes each status that the leader has not acknowledged to {@code action}, oldest first. */
   void forEachUnacknowledged(BiConsumer<TaskId, TaskStatus> action) {
     if (unacknowledged != null) {

@@ -12,6 +12,7 @@ import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.internal.DockerTiming;
 import io.swarm4j.model.internal.NodeTiming;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.store.Change;
@@ -42,7 +43,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Heartbeat times, timers and registration counts exist only in the leader's memory, and only
  * changes of a node's state are written to the log. A new leader therefore marks all nodes that are
- * not down as unknown, and gives them time to register again. This class is confined to the
+ * not down as unknown, and gives them time to register again.
+ *
+ * <p>A node that has announced a restart is not marked as down for the time that it has asked for.
+ * This does not affect the {@link Leases} of its fenced tasks. This class is confined to the
  * manager's loop.
  */
 final class NodeLiveness {
@@ -54,6 +58,8 @@ final class NodeLiveness {
   static final String SEEKING = "node is currently trying to find new manager";
   private static final String SILENT = "heartbeat failure";
   private static final String CLOSING = "the node is shutting down";
+  private static final String RESTARTING = "the node is restarting, and its tasks keep running";
+  private static final String NOT_BACK = "the node did not return from its restart";
   private static final double HEARTBEAT_JITTER = 0.1;
 
   /**
@@ -73,12 +79,18 @@ final class NodeLiveness {
   private final Sessions sessions;
   private final Map<NodeId, ArrayDeque<MonotonicTime>> registrations = new LinkedHashMap<>();
   private final Map<NodeId, MonotonicTime> disconnectedAt = new HashMap<>();
+  private final Map<NodeId, Restart> restarts = new HashMap<>();
   private final Deque<NodeId> unmarked = new ArrayDeque<>();
   private final ReconnectGrace reconnectGrace;
   private final SilenceTimers silence;
   private final Downtimes downtimes;
   private @Nullable ControlLoop controlLoop;
   private @Nullable Control control;
+
+  /** The wait for one restart of a node. */
+  private static final class Restart {
+    boolean overdue;
+  }
 
   NodeLiveness(
       Store store, Loop loop, Sessions sessions, Supplier<List<? extends Member>> managers) {
@@ -95,6 +107,7 @@ final class NodeLiveness {
   /** Confirms a newly opened session to its node, and starts to monitor the node's heartbeats. */
   void opened(Session session) {
     disconnectedAt.remove(session.node);
+    restarts.remove(session.node);
     session.lastContact = MonotonicTime.now(loop);
     watch(session, grace(DockerTiming.GRACE_BEATS));
     silence.renew(session.node, timing());
@@ -148,7 +161,8 @@ final class NodeLiveness {
   private void markClosing(Transaction tx, Session session) {
     Node node = tx.node(session.node);
     if (node != null && sessions.isOpen(session) && !sessions.isRegistering(node.id())) {
-      tx.put(node.withStatus(node.status().to(NodeState.DISCONNECTED, CLOSING, tx.now())));
+      String why = RestartNotice.of(node.description()).isPresent() ? RESTARTING : CLOSING;
+      tx.put(node.withStatus(node.status().to(NodeState.DISCONNECTED, why, tx.now())));
     }
   }
 
@@ -164,7 +178,10 @@ final class NodeLiveness {
 
   private void markExpired(Transaction tx, NodeId id) {
     Node node = tx.node(id);
-    if (node == null || silence.isRunning(id) || sessions.isConnected(id)) {
+    if (node == null
+        || silence.isRunning(id)
+        || sessions.isConnected(id)
+        || awaitsRestart(tx, node)) {
       return;
     }
     if (control != null
@@ -311,7 +328,10 @@ final class NodeLiveness {
   /** Sets the state of an unreachable node, unless the node has reconnected in the meantime. */
   private void mark(Transaction tx, NodeId id, NodeState state, String message) {
     Node node = tx.node(id);
-    if (node == null || node.status().state() == state || sessions.isConnected(id)) {
+    if (node == null
+        || sessions.isConnected(id)
+        || awaitsRestart(tx, node)
+        || node.status().state() == state) {
       return;
     }
     Node marked = node.withStatus(node.status().to(state, message, tx.now()));
@@ -322,6 +342,42 @@ final class NodeLiveness {
     } else if (state == NodeState.DISCONNECTED) {
       disconnectedAt.remove(id);
       awaitReconnect(marked);
+    }
+  }
+
+  /**
+   * Checks whether the leader is waiting for a node without a session to restart, and marks such a
+   * node as disconnected. The wait begins at the first call, so a new leader waits anew.
+   */
+  private boolean awaitsRestart(Transaction tx, Node node) {
+    Duration wait = RestartNotice.of(node.description()).orElse(null);
+    Control present = control;
+    if (wait == null || present == null || node.status().state() == NodeState.DOWN) {
+      return false;
+    }
+    Restart known = restarts.get(node.id());
+    if (known != null && known.overdue) {
+      return false;
+    } else if (known == null) {
+      Restart restart = new Restart();
+      restarts.put(node.id(), restart);
+      present.after(wait, later -> giveUpRestart(later, node.id(), restart));
+    }
+    if (node.status().state() != NodeState.DISCONNECTED) {
+      tx.put(node.withStatus(node.status().to(NodeState.DISCONNECTED, RESTARTING, tx.now())));
+    }
+    return true;
+  }
+
+  private void giveUpRestart(Transaction tx, NodeId id, Restart restart) {
+    if (!restart.equals(restarts.get(id))) {
+      return;
+    }
+    restart.overdue = true;
+    if (failover() == null) {
+      mark(tx, id, NodeState.DOWN, NOT_BACK);
+    } else {
+      markExpired(tx, id);
     }
   }
 
@@ -402,6 +458,7 @@ final class NodeLiveness {
     sessions.refuse(node, "node was removed", ToNode.Refused.NO_MEMBER);
     forgetRegistrations(node);
     disconnectedAt.remove(node);
+    restarts.remove(node);
     silence.cancel(node);
   }
 
@@ -489,6 +546,7 @@ final class NodeLiveness {
     reconnectGrace.end();
     registrations.clear();
     disconnectedAt.clear();
+    restarts.clear();
     unmarked.clear();
   }
 

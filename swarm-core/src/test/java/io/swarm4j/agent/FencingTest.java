@@ -9,9 +9,11 @@ import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,5 +158,41 @@ class FencingTest {
 
     lease.renew(start.plus(Duration.ofHours(1)));
     assertThat(lease.isHeld()).isFalse();
+  }
+
+  @Test
+  void aRestartStopsOnlyTheTasksThatNeedALeaseAndAcceptsNoNewOnes() {
+    Assignment plain = manager.newTask();
+    Assignment isolated =
+        manager.newTask(
+            ServiceSpec.of("cache", "cache")
+                .withDisconnect(new DisconnectPolicy.StopAfter(Duration.ofMinutes(1))));
+    manager.start().assign(true, fenced, isolated, plain);
+
+    CompletableFuture<Void> ready =
+        manager.agent.prepareRestart(Duration.ofMinutes(3)).toCompletableFuture();
+    manager.passSeconds(1);
+    manager.assign(false, manager.newTask());
+
+    assertThat(ready).isCompleted();
+    assertThat(RestartNotice.of(manager.described)).contains(Duration.ofMinutes(3));
+    assertThat(manager.runtime.running()).containsExactly(plain.task().id());
+    assertThat(manager.state(fenced)).isEqualTo(TaskState.SHUTDOWN);
+  }
+
+  @Test
+  void aRestartThatNoLeaderConfirmsChangesNothing() {
+    manager.start().assign(true, fenced);
+    manager.losesReports = true;
+
+    CompletableFuture<Void> ready =
+        manager.agent.prepareRestart(Duration.ofMinutes(3)).toCompletableFuture();
+    manager.passSeconds(16);
+    manager.losesReports = false;
+    manager.passSeconds(15);
+
+    assertThat(ready).isCompletedExceptionally();
+    assertThat(RestartNotice.of(manager.described)).isEmpty();
+    assertThat(manager.runtime.running()).containsExactly(fenced.task().id());
   }
 }

@@ -99,6 +99,7 @@ public final class DockerRuntime implements Runtime {
 
   private final AtomicBoolean collecting = new AtomicBoolean();
 
+  private volatile boolean recoveryBegun;
   private volatile boolean recovering;
   private volatile boolean released;
 
@@ -342,6 +343,7 @@ public final class DockerRuntime implements Runtime {
   @Override
   public CompletionStage<List<Container>> recover() {
     Adoption adoption = new Adoption(this);
+    recoveryBegun = true;
     recovering = true;
     return inspections
         .getRetryingServerErrors(
@@ -350,6 +352,11 @@ public final class DockerRuntime implements Runtime {
             () -> true)
         .whenComplete((done, failure) -> recovering = false)
         .thenCompose(Adoption::result);
+  }
+
+  /** Returns whether {@link #recover} has been called. */
+  boolean hasBegunRecovery() {
+    return recoveryBegun;
   }
 
   // --- Engine events ---

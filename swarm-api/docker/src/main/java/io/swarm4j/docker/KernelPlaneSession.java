@@ -71,6 +71,7 @@ final class KernelPlaneSession {
   private final KernelPlane plane;
   private final Ipv6HostPorts ipv6Ports;
   private final DockerRuntime runtime;
+  private final boolean foundContainers;
   private final AddressHolders holders = new AddressHolders();
   private final CompletableFuture<KernelNode> node = new CompletableFuture<>();
   private volatile @Nullable KernelNameSockets names;
@@ -97,6 +98,7 @@ final class KernelPlaneSession {
         containers
             .networkingBy(connection -> new KernelNetworking(connection, node, hostSubnets, enter))
             .build();
+    foundContainers = hasRunningContainers();
     path = DataPathSocket.open(address, plane, enter, time, name + "-data-path");
     host = new HostWatch(namespace, enter, plane, hostSubnets, path::check, time, name);
     ipv6Ports =
@@ -104,6 +106,16 @@ final class KernelPlaneSession {
     host.start();
     if (runtime.tools().engine().isPodman()) {
       runtime.tools().work().execute(this::enableForwarding);
+    }
+  }
+
+  /** Checks whether an earlier process of this node may have left containers running. */
+  private boolean hasRunningContainers() {
+    try {
+      return runtime.tools().onEngine().all().stream()
+          .anyMatch(container -> "running".equals(container.getState()));
+    } catch (RuntimeException unknown) {
+      return true;
     }
   }
 
@@ -151,11 +163,14 @@ final class KernelPlaneSession {
 
   /**
    * Ends the session and removes its configuration from the kernel. The runtime must have been
-   * closed first.
+   * closed first. If the node's start has failed before it took over the containers of an earlier
+   * process, the configuration stays, because those containers still need it.
    */
   void leave() {
     unfollow(); // Stop following changes first, so that the removed configuration is not restored.
-    plane.remove().exceptionally(failure -> null).toCompletableFuture().join();
+    if (runtime.hasBegunRecovery() || !foundContainers) {
+      plane.remove().exceptionally(failure -> null).toCompletableFuture().join();
+    }
     plane.close();
   }
 

@@ -15,6 +15,7 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.node.NodeOperations.Preparation;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
@@ -704,6 +705,34 @@ public final class SwarmNode implements AutoCloseable {
   public void drain(Duration limit) {
     Check.of("SwarmNode").duration(limit, "limit").orThrow();
     requireMember().drain(limit);
+  }
+
+  /**
+   * Prepares this node for the replacement of its process while its containers keep running. When
+   * this method has returned, end the JVM without closing the node, because closing stops all
+   * tasks. A node that is started with the same data directory then takes the containers over.
+   *
+   * <p>The node accepts no new tasks from now on, and a leader hands over its leadership. Tasks
+   * that are fenced or have a {@code StopAfter} policy are stopped first, because no process could
+   * enforce their leases during the restart. The swarm replaces them as usual. See {@code
+   * docs/operations.md} in the manual.
+   *
+   * @param wait for how long the managers wait for the node before they move its tasks, at most one
+   *     hour. With zero, the leader is not asked, and the usual timeouts apply
+   * @throws UnavailableException if this node is not in a swarm, or no leader confirms the wait
+   *     within 15 seconds. The node then continues as before
+   * @throws io.swarm4j.model.InvalidSpecException if {@code wait} is negative or above one hour
+   * @since 0.6.0
+   */
+  public void prepareRestart(Duration wait) {
+    Check.of("SwarmNode")
+        .that(
+            !wait.isNegative() && wait.compareTo(RestartNotice.MAX_WAIT) <= 0,
+            "wait",
+            wait,
+            "0 to 1 hour")
+        .orThrow();
+    requireMember().prepareRestart(wait);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.swarm4j.server;
 import io.swarm4j.agent.jvm.JvmImages;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -48,6 +49,9 @@ public final class Main implements Runnable {
       return CommandLineRunner.execute(line(), args);
     }
     CommandLine command = named.get().setCommandName("swarm4j " + args[0]);
+    if (command.getCommand() instanceof NodeCommand node) {
+      node.ownProcess(List.of(args));
+    }
     return CommandLineRunner.execute(command, Arrays.copyOfRange(args, 1, args.length));
   }
 
@@ -70,6 +74,7 @@ public final class Main implements Runnable {
     commands.put("quota", () -> new CommandLine(new QuotaCommand()));
     commands.put("certificate", () -> new CommandLine(new CertificateCommand()));
     commands.put("backup", () -> new CommandLine(new BackupCommand()));
+    commands.put("restart", () -> new CommandLine(new RestartCommand()));
     commands.put("finish-upgrade", () -> new CommandLine(new FinishUpgradeCommand()));
     return commands;
   }

@@ -4,6 +4,7 @@ import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.SwarmNode;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
@@ -27,6 +29,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
@@ -235,6 +238,8 @@ public class NodeCommand implements Callable<Integer> {
 
   private final JvmImages images;
   private final PrintStream out = System.out;
+  private @Nullable List<String> programArguments;
+  private @Nullable NodeProcess process;
 
   /**
    * Creates the command.
@@ -260,6 +265,15 @@ public class NodeCommand implements Callable<Integer> {
     return line;
   }
 
+  /**
+   * Declares that the JVM exists only for this command, so that the node may end and replace it.
+   *
+   * @param arguments the arguments of the {@code swarm4j} program
+   */
+  void ownProcess(List<String> arguments) {
+    programArguments = arguments;
+  }
+
   /** The work that runs after the node has started and before it is closed. */
   interface WhileRunning {
     void accept(SwarmNode node, ShutdownSignal signal) throws Exception;
@@ -278,7 +292,7 @@ public class NodeCommand implements Callable<Integer> {
           signal.await();
           drain(node);
         });
-    return 0;
+    return process == null ? 0 : process.exitStatus();
   }
 
   /** Starts the node that the options describe, runs {@code work}, and then closes the node. */
@@ -294,20 +308,52 @@ public class NodeCommand implements Callable<Integer> {
       return;
     }
     try (ShutdownSignal signal = new ShutdownSignal();
-        SwarmNode node = started) {
+        SwarmNode node = started;
+        Closeables endpoints = new Closeables()) {
       signal.interruptBy(node::close);
-      enter(node);
-      // Until here, a signal closed the node immediately to abort its start. Replaces that action
-      // with a no-op, so that a signal now leads to a graceful shutdown.
-      signal.interruptBy(() -> {});
-      NodeSeat seat = NodeSeat.of(node);
-      try (NodeMetrics metrics = new NodeMetrics(seat);
-          AutoCloseable api = serve(node, seat, metrics, forTasks);
-          AutoCloseable secured = remote.serve(seat, metrics, runtime.engine(images), out);
-          AutoCloseable watched = monitor.serve(seat, metrics, out)) {
-        metrics.follow();
-        work.accept(node, signal);
+      process = process(node);
+      boolean resumed = node.isMember();
+      try {
+        enter(node);
+        // Until here, a signal closed the node immediately to abort its start. Replaces that action
+        // with a no-op, so that a signal now leads to a graceful shutdown.
+        signal.interruptBy(() -> {});
+        openEndpoints(node, signal, forTasks, endpoints);
+      } catch (Throwable failure) {
+        if (resumed && process != null && !signal.isRequested()) {
+          process.abandonStart(failure);
+        }
+        throw failure;
       }
+      work.accept(node, signal);
+    }
+  }
+
+  private @Nullable NodeProcess process(SwarmNode node) {
+    if (programArguments == null) {
+      return null;
+    }
+    ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
+    boolean repeatable =
+        Stream.of("--force-new-cluster", "--restore").noneMatch(parsed::hasMatchedOption);
+    return new NodeProcess(
+        node,
+        new NodeProcess.Launch(programArguments, repeatable),
+        runtime.engine(images) != null,
+        out);
+  }
+
+  private void openEndpoints(
+      SwarmNode node, ShutdownSignal signal, @Nullable SwarmSocket forTasks, Closeables endpoints)
+      throws Exception {
+    NodeSeat seat = NodeSeat.of(node);
+    NodeMetrics metrics = endpoints.own(new NodeMetrics(seat));
+    endpoints.own(serve(node, seat, metrics, forTasks));
+    endpoints.own(remote.serve(seat, metrics, runtime.engine(images), out));
+    endpoints.own(monitor.serve(seat, metrics, out));
+    metrics.follow();
+    if (process != null && engine != null) {
+      endpoints.own(process.serve(engine, signal));
     }
   }
 

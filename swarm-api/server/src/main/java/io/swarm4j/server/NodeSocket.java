@@ -90,6 +90,10 @@ final class NodeSocket {
     return ask(socket, method, "/swarm4j/" + path);
   }
 
+  Path path() {
+    return socket;
+  }
+
   /** Returns {@code name=value} for a query string, with the value URL-encoded. */
   static String parameter(String name, String value) {
     return name + "=" + URLEncoder.encode(value, UTF_8);

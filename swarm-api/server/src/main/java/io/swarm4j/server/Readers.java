@@ -6,6 +6,7 @@ import io.swarm4j.model.HostNames;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import java.nio.file.Path;
@@ -104,6 +105,20 @@ final class Readers {
     @Override
     public String convert(String text) {
       return checked(text, () -> EngineAddress.of(text));
+    }
+  }
+
+  /** Parses the time for which the managers wait for a restarting node. */
+  static final class RestartWait implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      Duration time =
+          text.matches("[0-9]{1,6}[smh]") ? new ImageAge().convert(text) : Duration.ZERO;
+      if (time.isZero() || time.compareTo(RestartNotice.MAX_WAIT) > 0) {
+        throw new TypeConversionException(
+            "expected a time from 1s to 1h, such as 90s or 5m, not '" + text + "'");
+      }
+      return time;
     }
   }
 

@@ -19,6 +19,11 @@ final class ShutdownSignal implements AutoCloseable {
     asked.await();
   }
 
+  /** Ends {@link #await} as a signal does, but without shutting down the JVM. */
+  void request() {
+    asked.countDown();
+  }
+
   boolean isRequested() {
     return asked.getCount() == 0;
   }

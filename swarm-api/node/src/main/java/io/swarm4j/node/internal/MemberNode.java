@@ -728,6 +728,17 @@ public final class MemberNode implements AutoCloseable {
     }
   }
 
+  /** Prepares the agent for a restart in place, and then hands over this node's leadership. */
+  public void prepareRestart(Duration wait) {
+    // A closed agent never answers, so the wait also ends when the node has stopped.
+    Joining.await(
+        CompletableFuture.anyOf(agent.prepareRestart(wait).toCompletableFuture(), stopped));
+    ManagerPart part = manager();
+    if (part != null && part.manager().isLeading() && !part.isOnlyManager()) {
+      part.giveUpLeadership();
+    }
+  }
+
   /**
    * Asks the leader to make this node active again, if the node drained itself before its last
    * shutdown. The request is retried until it succeeds.
