@@ -2,7 +2,8 @@ package io.swarm4j.examples.terminal;
 
 /** Shortens the error messages of tasks for display in a terminal. */
 public final class Reasons {
-  private static final String OTHER_IMAGES = " \\(registered: [^)]*\\)(; register .*? out)?";
+  private static final String OTHER_IMAGES =
+      " \\(registered: [^)]*\\)(; register .*? swarm-docker)?";
 
   private Reasons() {}
 
