@@ -152,10 +152,7 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
         builder.job(name(job.name()), parameters, this);
       } else if (annotation instanceof Cron cron && !resolve(cron.value()).equals("-")) {
         builder.scheduled(
-            name(cron.name()),
-            resolve(cron.value()),
-            ZoneId.of(resolve(cron.zone())),
-            new AsCode<>());
+            name(cron.name()), resolve(cron.value()), zone(resolve(cron.zone())), new AsCode<>());
         if (cron.skipMissedRuns()) {
           builder.skipMissedRuns(name(cron.name()));
         }
@@ -165,6 +162,15 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
       }
     } catch (InvalidSpecException | DateTimeException | IllegalArgumentException wrong) {
       throw new BeanInitializationException(this + ": " + wrong.getMessage(), wrong);
+    }
+  }
+
+  private static ZoneId zone(String id) {
+    try {
+      return ZoneId.of(id);
+    } catch (DateTimeException unknown) {
+      throw new DateTimeException(
+          unknown.getMessage() + "; write a zone such as UTC or Europe/Berlin", unknown);
     }
   }
 
