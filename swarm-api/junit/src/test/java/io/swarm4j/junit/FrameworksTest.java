@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.swarm4j.StandIn;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskState;
@@ -243,6 +244,33 @@ class FrameworksTest {
     assertThat(printed.toString(UTF_8).lines().filter(line -> line.startsWith("swarm4j: warning")))
         .filteredOn(line -> line.contains("did you mean deploy.replicas"))
         .hasSize(2);
+  }
+
+  static final class OtherProduct implements SwarmSetup {
+    @Override
+    public void inJvm(Swarm.Builder swarm) {
+      StandIn.announce("Idle", "1.0", "mysql", "9");
+      swarm.image("mysql:9", task -> task.awaitStop());
+    }
+  }
+
+  static final class FailsOnAStandIn {
+    @SwarmTest(
+        kind = IN_JVM,
+        workers = 0,
+        stack = "seeded.yml",
+        setup = OtherProduct.class,
+        variables = "IMAGE=mysql:9")
+    void fails() {
+      throw new IllegalStateException("unknown collation");
+    }
+  }
+
+  @Test
+  void theReportOfAFailedTestBeginsWithTheDifferenceOfAStandIn() {
+    assertThat(run(false, FailsOnAStandIn.class).get(0).getSuppressed()[0])
+        .hasMessageStartingWith("Idle 1.0 stands in for mysql:9, which is another product")
+        .hasMessageContaining("run the image as a container");
   }
 
   private static List<Throwable> run(boolean parallel, Class<?>... tests) {

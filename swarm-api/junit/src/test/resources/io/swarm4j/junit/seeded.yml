@@ -1,6 +1,6 @@
 services:
   seed:
-    image: seed
+    image: ${IMAGE:-seed}
     replicas: 3
     deploy:
       restart_policy: {condition: none}

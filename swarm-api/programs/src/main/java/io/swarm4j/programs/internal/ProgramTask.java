@@ -402,7 +402,8 @@ final class ProgramTask implements TaskExtension {
     nextReport = time.now().plus(reportInterval);
     List<Integer> others = network.ports();
     String text =
-        (others.isEmpty() ? "" : "the program has opened the ports " + others + ", and ")
+        difference
+            + (others.isEmpty() ? "" : "the program has opened the ports " + others + ", and ")
             + redact("" + lastLines);
     // Report only changes, because each report is a write to the cluster state.
     if (!text.equals(reported)) {
