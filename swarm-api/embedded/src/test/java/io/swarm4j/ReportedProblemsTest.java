@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.JobPolicy;
+import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceMode;
@@ -35,6 +36,7 @@ class ReportedProblemsTest {
   private final LoggedWarnings log = new LoggedWarnings();
   private final SimulatedSwarm sim =
       SimulatedSwarm.builder()
+          .workers(1)
           .image("crashes", SimulatedImage.exits(Duration.ofMillis(100), 3))
           .image("seed", SimulatedImage.exits(Duration.ofMinutes(1), 0))
           .image("stubborn", SimulatedImage.INSTANT.withIgnoresStop(true))
@@ -78,6 +80,19 @@ class ReportedProblemsTest {
               .zipSatisfy(
                   returned, (line, warning) -> assertThat(line).endsWith(name + ": " + warning));
         });
+  }
+
+  @Test
+  void aRequestThatRunsAgainAfterAHookLogsItsWarningOnce() {
+    try (SimulatedSwarm hooked = SimulatedSwarm.builder().admission(request -> {}).start()) {
+      Services services = hooked.swarm().services();
+      services.create(ServiceSpec.of("a", "app").withLabel("swarm4j.created", ""));
+      services.apply(ServiceSpec.of("b", "app").withLabel("swarm4j.applied", ""));
+      services.update("a", spec -> spec.withLabel("swarm4j.updated", ""));
+    }
+
+    assertThat(List.of("swarm4j.created", "swarm4j.applied", "swarm4j.updated"))
+        .allSatisfy(label -> assertThat(logged(label)).hasSize(1));
   }
 
   @Test
@@ -151,6 +166,21 @@ class ReportedProblemsTest {
     assertThat(logged("the wait for a drain")).singleElement().asString().contains("shop_web.1");
     assertThatThrownBy(() -> swarm.stacks().remove("shop"))
         .hasMessageContaining("shop_web.1 is running");
+  }
+
+  @Test
+  void theWaitForARebalancingNamesTheTasksThatHoldItUp() {
+    swarm.nodes().availability("w1", Availability.PAUSE);
+    swarm
+        .services()
+        .create(
+            ServiceSpec.of("web", "stubborn").withReplicas(6).withStopGrace(Duration.ofHours(1)));
+    sim.awaitConverged("web");
+    swarm.nodes().availability("w1", Availability.ACTIVE);
+    swarm.rebalance().start();
+
+    assertThat(swarm.rebalance().await(WAIT)).isFalse();
+    assertThat(logged("the wait for the rebalancing")).singleElement().asString().contains("web.");
   }
 
   @Test

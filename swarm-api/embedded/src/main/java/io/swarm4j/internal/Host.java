@@ -287,10 +287,11 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
    * stage completes on the swarm's own threads, so dependent stages must not block.
    */
   public <T> CompletionStage<T> admit(RequestContext context, Function<Transaction, T> request) {
+    RequestWarnings warnings = new RequestWarnings();
     Function<Transaction, T> whileAwaited =
         tx -> {
           context.requireAwaited();
-          return request.apply(tx);
+          return warnings.during(() -> request.apply(tx));
         };
     return chain.submit(context, whileAwaited, admitted -> state.submit(context, admitted));
   }

@@ -52,7 +52,7 @@ public final class LabelWarnings {
    * kind of object. This is for API calls whose result has no field for warnings.
    */
   public static void log(String kind, String name, Map<String, String> labels) {
-    of(kind, name, labels).forEach(LOG::warn);
+    of(kind, name, labels).forEach(warning -> RequestWarnings.log(LOG, warning));
   }
 
   /**
@@ -61,7 +61,9 @@ public final class LabelWarnings {
    */
   public static void log(ServiceSpec before, ServiceSpec after) {
     List<String> former = of(before);
-    of(after).stream().filter(warning -> !former.contains(warning)).forEach(LOG::warn);
+    of(after).stream()
+        .filter(warning -> !former.contains(warning))
+        .forEach(warning -> RequestWarnings.log(LOG, warning));
   }
 
   /** Returns a warning for each ineffective service label and container label in a spec. */

@@ -2,6 +2,10 @@ package io.swarm4j.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeRole;
@@ -11,15 +15,48 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * Settings that are valid, but harmful or without effect, get a warning wherever a spec is seen.
  */
 @Timeout(120)
 class SettingWarningsTest {
+  @Test
+  void eachWarningOfAResponseIsLoggedOnce() {
+    Logger logger = (Logger) LoggerFactory.getLogger("io.swarm4j");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    String json =
+        """
+        {"Name": "logged", "Colour": "red", "Labels": {"swarm4j.colour": "red"},
+         "TaskTemplate": {"ContainerSpec": {"Image": "app"}}}""";
+    JsonNode warnings;
+    try (Swarm swarm = start("");
+        EngineApi api = EngineApi.of(swarm, "m1").openTcp(TenantFixture.ANY_PORT).start()) {
+      warnings =
+          new Requests(api.hosts().get(0))
+              .send("POST", "/services/create", json)
+              .json()
+              .get("Warnings");
+    } finally {
+      logger.detachAppender(log);
+    }
+
+    assertThat(warnings)
+        .hasSize(2)
+        .allSatisfy(
+            warning ->
+                assertThat(log.list)
+                    .filteredOn(line -> line.getFormattedMessage().endsWith(warning.asText()))
+                    .hasSize(1));
+  }
+
   @ParameterizedTest
   @CsvSource({
     "UpdateConfig, start-first, data, false, true",

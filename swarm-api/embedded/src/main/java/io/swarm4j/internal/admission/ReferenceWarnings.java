@@ -1,6 +1,7 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.internal.LabelWarnings;
+import io.swarm4j.internal.RequestWarnings;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
@@ -39,7 +40,7 @@ public final class ReferenceWarnings {
    * warnings.
    */
   public static void log(State state, ServiceSpec spec) {
-    of(state, spec).forEach(LOG::warn);
+    of(state, spec).forEach(warning -> RequestWarnings.log(LOG, warning));
   }
 
   /**
@@ -105,7 +106,9 @@ public final class ReferenceWarnings {
    */
   public static void logNewSettings(State state, ServiceSpec before, ServiceSpec after) {
     List<String> former = ofSettings(state, before);
-    ofSettings(state, after).stream().filter(each -> !former.contains(each)).forEach(LOG::warn);
+    ofSettings(state, after).stream()
+        .filter(each -> !former.contains(each))
+        .forEach(warning -> RequestWarnings.log(LOG, warning));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.swarm4j.Networks;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.RequestWarnings;
 import io.swarm4j.internal.admission.AdmissionRun;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.internal.admission.SpecValidator;
@@ -70,7 +71,7 @@ public record NetworksApi(Host host) implements Networks {
     if (!usable.equals(spec)) {
       LOG.warn(NetworkSurroundings.subnetChangedWarning(tx, spec));
     }
-    surroundings.isolationWarning(spec).ifPresent(LOG::warn);
+    surroundings.isolationWarning(spec).ifPresent(warning -> RequestWarnings.log(LOG, warning));
     return tx.put(Network.create(id, usable));
   }
 

@@ -1,0 +1,38 @@
+package io.swarm4j.internal;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Logs each warning of a request once. A request can run several times, for example before and
+ * after admission hooks have reviewed it. An instance belongs to one request, and is thread-safe.
+ */
+public final class RequestWarnings {
+  private static final ThreadLocal<@Nullable RequestWarnings> CURRENT = new ThreadLocal<>();
+
+  private final Set<String> logged = ConcurrentHashMap.newKeySet(0);
+
+  RequestWarnings() {}
+
+  /** Runs one attempt of the request on the current thread. */
+  <T> T during(Supplier<T> attempt) {
+    RequestWarnings outer = CURRENT.get();
+    CURRENT.set(this);
+    try {
+      return attempt.get();
+    } finally {
+      CURRENT.set(outer);
+    }
+  }
+
+  /** Logs a warning, unless the request that runs on this thread has already logged it. */
+  public static void log(Logger log, String warning) {
+    RequestWarnings current = CURRENT.get();
+    if (current == null || current.logged.add(warning)) {
+      log.warn("{}", warning);
+    }
+  }
+}
