@@ -111,6 +111,11 @@ final class CallLedger {
     return last != null && began(last).isAfter(time);
   }
 
+  /** Checks whether a write that began after the given time has been confirmed. */
+  synchronized boolean hasConfirmedSince(Instant time) {
+    return confirmedAt.keySet().stream().anyMatch(id -> began(id).isAfter(time));
+  }
+
   /** Returns a description of each violated guarantee that has been found so far. */
   synchronized List<String> violations() {
     List<String> all = new ArrayList<>(found);

@@ -1,25 +1,27 @@
 package io.swarm4j.examples.faults;
 
 import io.swarm4j.examples.DataFolder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code cluster-faults} command. It injects real faults into three processes of an
+ * The {@code cluster-faults} command. It injects real faults into several processes of an
  * application, and checks the guarantees of its singleton, shards and schedule.
  */
 @Command(
     name = "cluster-faults",
     mixinStandardHelpOptions = true,
     description =
-        "Runs three processes of an application that has a singleton, 16 shards and a scheduled"
-            + " job. It kills, pauses, disconnects and upgrades the processes, and discards or"
-            + " copies their disks. During a fault it also drains or removes a member, changes a"
+        "Runs three and then five processes of an application that has a singleton, 16 shards and a scheduled"
+            + " job. It kills, pauses, disconnects and upgrades the processes, discards or"
+            + " copies their disks, and restarts them at each other's addresses. During a fault it also drains or removes a member, changes a"
             + " clock or a setting, or restores a backup. Checks that no singleton or shard runs"
             + " twice at once, that every shard gets a worker again, and that no scheduled run is"
             + " lost or duplicated.",
@@ -43,6 +45,8 @@ public final class ClusterFaultsCommand implements Callable<Integer> {
               + " (default: ${DEFAULT-VALUE}).")
   private int failover = 2;
 
+  @Mixin private ClusterSizes sizes = new ClusterSizes();
+
   @Override
   public Integer call() throws Exception {
     if (faults < 1 || failover < 2 || failover > 60) {
@@ -53,22 +57,32 @@ public final class ClusterFaultsCommand implements Callable<Integer> {
               + failover);
       return 2;
     }
+    List<Integer> all = sizes.get();
     System.out.println("seed " + seed);
     Path directory = DataFolder.create();
-    List<String> violations;
     Consumer<String> log = System.out::println;
-    try (ClusterRun run = new ClusterRun(directory, seed, Duration.ofSeconds(failover), log)) {
-      violations = run.run(faults);
-    }
-    if (!violations.isEmpty()) {
-      violations.forEach(System.out::println);
-      System.out.println("the members' data and logs are in " + directory);
-      return 1;
+    for (int i = 0; i < all.size(); i++) {
+      int size = all.get(i);
+      int share = (faults + i) / all.size();
+      if (share == 0) {
+        continue;
+      }
+      System.out.println(size + " members");
+      Path own = Files.createTempDirectory(directory, size + "-members");
+      List<String> violations;
+      try (ClusterRun run = new ClusterRun(own, size, seed, Duration.ofSeconds(failover), log)) {
+        violations = run.run(share);
+      }
+      if (!violations.isEmpty()) {
+        violations.forEach(System.out::println);
+        System.out.println("the members' data and logs are in " + own);
+        return 1;
+      }
     }
     System.out.println(
         "passed: no singleton or shard ran twice at once, no shard stayed without a worker, no"
             + " scheduled run was lost or duplicated, no call ran twice, no interrupted write was"
-            + " applied late, and no watch fell behind");
+            + " applied late, no watch fell behind, and no minority confirmed a write");
     new DataFolder(directory).close();
     return 0;
   }

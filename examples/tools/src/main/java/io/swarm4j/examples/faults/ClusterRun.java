@@ -29,11 +29,14 @@ import org.jspecify.annotations.Nullable;
 final class ClusterRun implements AutoCloseable {
   private static final Duration CLOCK_STEP = Duration.ofSeconds(10);
 
+  private final Path directory;
+  private final int size;
   private final Random random;
   private final Duration failover;
   private final Consumer<String> log;
   private final MemberCluster cluster;
   private @Nullable Switchboard network;
+  private @Nullable AddressFaults addresses;
   private List<String> backup = List.of();
   private Instant backedUp = Instant.MIN;
   private int lostDisks;
@@ -46,7 +49,15 @@ final class ClusterRun implements AutoCloseable {
     PARTITION,
     LOST_DISK,
     COPIED_DISK,
-    UPGRADE
+    UPGRADE,
+    SWAPPED_ADDRESSES,
+    ROTATED_ADDRESSES,
+    REUSED_ADDRESS,
+    FOREIGN_ADDRESS;
+
+    boolean movesAddresses() {
+      return compareTo(SWAPPED_ADDRESSES) >= 0;
+    }
   }
 
   /**
@@ -64,11 +75,13 @@ final class ClusterRun implements AutoCloseable {
     RESTORE
   }
 
-  ClusterRun(Path directory, long seed, Duration failover, Consumer<String> log) {
+  ClusterRun(Path directory, int size, long seed, Duration failover, Consumer<String> log) {
+    this.directory = directory;
+    this.size = size;
     this.random = new Random(seed);
     this.failover = failover;
     this.log = log;
-    this.cluster = new MemberCluster(directory, failover, period(failover));
+    this.cluster = new MemberCluster(directory, failover, period(failover), size);
   }
 
   /**
@@ -91,16 +104,19 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Injects up to {@code faults} faults into the cluster, one after another. During each fault,
-   * performs one action that is chosen at random from {@code actions}, such as draining a node.
-   * Returns the violated guarantees, or an empty list if there were none.
+   * Injects up to {@code faults} faults into the cluster, one after another. During each fault that
+   * changes no address, performs one action that is chosen at random from {@code actions}, such as
+   * draining a node. Returns the violated guarantees, or an empty list if there were none.
    */
   List<String> run(int faults, List<Action> actions) throws IOException, InterruptedException {
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
     if (Switchboard.isPossible()) {
       network = new Switchboard();
+      addresses = new AddressFaults(cluster.managers(), network, directory, random);
     } else {
-      log.accept("skipping partitions and copied disks, because they need root and iproute2");
+      log.accept(
+          "skipping partitions, copied disks and address changes, because they need root and iproute2");
+      kinds.removeIf(Kind::movesAddresses);
       kinds.removeAll(List.of(Kind.PARTITION, Kind.COPIED_DISK));
     }
     List<String> found = new ArrayList<>();
@@ -110,8 +126,10 @@ final class ClusterRun implements AutoCloseable {
         if (done % kinds.size() == 0) {
           Collections.shuffle(kinds, random);
         }
-        Action action = actions.get(random.nextInt(actions.size()));
-        log.accept(done + 1 + ": " + strike(kinds.get(done % kinds.size()), action));
+        Kind kind = kinds.get(done % kinds.size());
+        Action action =
+            kind.movesAddresses() ? Action.NOTHING : actions.get(random.nextInt(actions.size()));
+        log.accept(done + 1 + ": " + strike(kind, action));
         cluster.awaitShares();
         cluster.awaitWatches();
       }
@@ -137,8 +155,7 @@ final class ClusterRun implements AutoCloseable {
       backUpAndMoveOn();
     }
     int leader = cluster.leader();
-    int member =
-        random.nextBoolean() ? leader : (leader + random.nextInt(2)) % MemberCluster.MEMBERS + 1;
+    int member = random.nextBoolean() ? leader : others(leader).get(random.nextInt(size - 1));
     Thread.sleep(random.nextInt(300));
 
     String outcome =
@@ -149,8 +166,15 @@ final class ClusterRun implements AutoCloseable {
           case PARTITION -> partition(member, action);
           case COPIED_DISK -> copy(member, action);
           case UPGRADE -> upgrade(member, action);
+          case SWAPPED_ADDRESSES -> Objects.requireNonNull(addresses).swap(member);
+          case ROTATED_ADDRESSES -> Objects.requireNonNull(addresses).rotateAll();
+          case REUSED_ADDRESS -> Objects.requireNonNull(addresses).reuse();
+          case FOREIGN_ADDRESS -> Objects.requireNonNull(addresses).lendToAnotherSwarm(member);
         };
     undo(action, member);
+    if (kind == Kind.ROTATED_ADDRESSES || kind == Kind.REUSED_ADDRESS) {
+      return text(kind) + ": " + outcome;
+    }
     return text(kind)
         + " of "
         + MemberCluster.name(member)
@@ -168,25 +192,32 @@ final class ClusterRun implements AutoCloseable {
   private void backUpAndMoveOn() throws IOException, InterruptedException {
     backedUp = Instant.now().minus(failover);
     backup = cluster.backup();
-    int member = 1 + random.nextInt(MemberCluster.MEMBERS);
+    int member = 1 + random.nextInt(size);
     cluster.terminate(member);
     cluster.restart(member);
     cluster.awaitShares();
   }
 
   /**
-   * Erases the disks of the two members other than {@code member}, and restarts them. The first of
-   * the two starts from the backup, and the second with an empty disk.
+   * Erases the disks of all members other than {@code member}, and restarts them. The first of them
+   * starts from the backup, and the rest with empty disks.
    */
   private void restoreOthers(int member) throws IOException, InterruptedException {
-    int first = member % MemberCluster.MEMBERS + 1;
-    int second = first % MemberCluster.MEMBERS + 1;
-    discard(first);
-    discard(second);
+    List<Integer> others = others(member);
+    for (int other : others) {
+      discard(other);
+    }
     cluster.resource().restored(backedUp, Instant.now());
     cluster.ledger().restored();
-    cluster.restart(first, backup);
-    cluster.restart(second);
+    cluster.restart(others.get(0), backup);
+    for (int other : others.subList(1, others.size())) {
+      cluster.restart(other);
+    }
+  }
+
+  /** Returns the numbers of all other members, beginning with the next number. */
+  private List<Integer> others(int member) {
+    return IntStream.range(member, member + size - 1).mapToObj(each -> each % size + 1).toList();
   }
 
   private void discard(int member) throws IOException, InterruptedException {
@@ -320,7 +351,7 @@ final class ClusterRun implements AutoCloseable {
     }
   }
 
-  /** Reverts an action, so that the cluster has three working members again. */
+  /** Reverts an action, so that the cluster has all its members again. */
   private void undo(Action action, int member) throws IOException, InterruptedException {
     switch (action) {
       case NOTHING -> {}
@@ -331,10 +362,11 @@ final class ClusterRun implements AutoCloseable {
         cluster.restart(member);
       }
       case RESTORE -> {
-        // The struck member may have joined the restored cluster before the third member did.
-        // Erasing its disk would then take one of only two votes, and the quorum would be lost.
-        cluster.awaitHealth(member % MemberCluster.MEMBERS + 1);
-        cluster.awaitHealth((member + 1) % MemberCluster.MEMBERS + 1);
+        // The struck member may have joined the restored cluster before the other members did.
+        // Erasing its disk could then take one of only two votes, and the quorum would be lost.
+        for (int other : others(member)) {
+          cluster.awaitHealth(other);
+        }
         discard(member);
         cluster.restart(member);
       }
@@ -355,7 +387,7 @@ final class ClusterRun implements AutoCloseable {
   }
 
   private ManagerProcess nextMember(int member) {
-    return cluster.process(member % MemberCluster.MEMBERS + 1);
+    return cluster.process(others(member).get(0));
   }
 
   private void order(ManagerProcess member, String order) throws InterruptedException {

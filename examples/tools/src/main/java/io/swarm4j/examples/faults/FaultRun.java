@@ -19,12 +19,15 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects faults into three manager processes while clients continuously write and read. One
- * manager at a time is killed, paused or disconnected, or gets a full or slow disk.
+ * Injects faults into several manager processes while clients continuously write and read. One
+ * manager at a time is killed, paused or disconnected, or gets a full or slow disk. Managers also
+ * restart at each other's addresses, through {@link AddressFaults}.
  *
  * <p>Each read must see the newest write that was confirmed before it, and after each fault all
  * managers must have the newest write. The history of the clients that overwrite values must be
@@ -35,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * seed does not reproduce a run exactly.
  */
 final class FaultRun implements AutoCloseable {
-  private static final int MANAGERS = 3;
   private static final Duration RECOVERY = Duration.ofSeconds(90);
   private static final int MAX_PAUSE_MILLIS = 400;
 
@@ -49,6 +51,7 @@ final class FaultRun implements AutoCloseable {
   private static final int ON_SMALL_DISK = 3;
 
   private final Path directory;
+  private final int size;
   private final Random random;
   private final boolean onlyPauses;
   private final Consumer<String> log;
@@ -58,6 +61,7 @@ final class FaultRun implements AutoCloseable {
   private final List<ManagerProcess> managers = new ArrayList<>();
   private final boolean privileged = Switchboard.isPossible();
   private @Nullable Switchboard network;
+  private @Nullable AddressFaults addresses;
   private boolean mounted;
 
   /** Injects one kind of fault into a manager for the given number of milliseconds. */
@@ -78,7 +82,8 @@ final class FaultRun implements AutoCloseable {
    * @param onlyPauses whether the only faults are short pauses of the leader, which must not cost
    *     it the leadership
    */
-  FaultRun(Path directory, long seed, boolean onlyPauses, Consumer<String> log) {
+  FaultRun(Path directory, int size, long seed, boolean onlyPauses, Consumer<String> log) {
+    this.size = size;
     this.directory = directory;
     this.random = new Random(seed);
     this.workload = new Workload(List.of(Operation.Kind.values()), Chance.seeded(seed));
@@ -92,13 +97,7 @@ final class FaultRun implements AutoCloseable {
    * of all managers. Returns the confirmed writes and the violations.
    */
   ConfirmedWrites run(Duration time) throws IOException, InterruptedException {
-    if (!privileged) {
-      log.accept("skipping partitions and full disks, because they need root and iproute2");
-    }
     deploy();
-    for (int number = 1; number <= MANAGERS; number++) {
-      clients.start("m" + number, managers.get(number - 1));
-    }
     long end = System.nanoTime() + time.toNanos();
     while (System.nanoTime() < end && ledger.isSound()) {
       for (Kind kind : round()) {
@@ -110,10 +109,29 @@ final class FaultRun implements AutoCloseable {
         break;
       }
     }
+    return finish();
+  }
+
+  /** Injects each fault that changes addresses once, and then checks the final state. */
+  ConfirmedWrites runAddressFaults() throws IOException, InterruptedException {
+    deploy();
+    for (Kind kind : addressFaults()) {
+      if (ledger.isSound()) {
+        strike(kind);
+      }
+    }
+    return finish();
+  }
+
+  private ConfirmedWrites finish() throws IOException, InterruptedException {
+    if (!ledger.isSound()) {
+      // Some managers may be stopped or locked out, so their final state cannot be read.
+      managers.forEach(ManagerProcess::kill);
+    }
     clients.stop();
     Files.write(directory.resolve("history.txt"), workload.history());
     ledger.check(workload);
-    for (int number = 1; number <= MANAGERS; number++) {
+    for (int number = 1; number <= size && ledger.isSound(); number++) {
       String all = managers.get(number - 1).require("all");
       ledger.check("manager " + number, new TreeSet<>(Set.of(all.split(","))));
     }
@@ -121,29 +139,48 @@ final class FaultRun implements AutoCloseable {
   }
 
   private void deploy() throws IOException, InterruptedException {
+    if (!privileged) {
+      log.accept(
+          "skipping partitions, full disks and address changes, because they need root and iproute2");
+    }
     Switchboard cables = privileged ? new Switchboard() : null;
     network = cables;
     if (cables != null) {
       Path small = Files.createDirectories(directory.resolve("m" + ON_SMALL_DISK));
       Commands.run("mount", "-t", "tmpfs", "-o", "size=96m", "tmpfs", small.toString());
       mounted = true;
+      addresses = new AddressFaults(new AllManagers(), cables, directory, random);
     }
-    for (int number = 1; number <= MANAGERS; number++) {
+    for (int number = 1; number <= size; number++) {
       Path own = Files.createDirectories(directory.resolve("m" + number)).resolve("data");
       managers.add(
           cables == null
               ? new ManagerProcess(own, "m" + number, "127.0.0.1:0", List.of())
               : new ManagerProcess(
-                  own, "m" + number, cables.address(number) + ":2377", cables.add(number)));
+                  own, "m" + number, cables.listenAddress(number), cables.add(number)));
     }
     ManagerProcess first = managers.get(0);
     first.require("init");
     String address = first.require("address");
-    for (ManagerProcess other : managers.subList(1, MANAGERS)) {
+    for (ManagerProcess other : managers.subList(1, size)) {
       other.require("join " + first.require("token") + " " + address);
     }
     first.require("write first");
     ledger.confirm("first");
+    for (int number = 1; number <= size; number++) {
+      clients.start("m" + number, managers.get(number - 1));
+    }
+  }
+
+  private List<Kind> addressFaults() {
+    AddressFaults faults = Objects.requireNonNull(addresses, "address changes need root");
+    return List.of(
+        new Kind("at a stopped manager's address", (any, millis) -> log.accept(faults.reuse())),
+        new Kind("swapped", (manager, millis) -> log.accept(faults.swap(manager))),
+        new Kind("rotated", (any, millis) -> log.accept(faults.rotateAll())),
+        new Kind(
+            "displaced by another swarm",
+            (manager, millis) -> log.accept(faults.lendToAnotherSwarm(manager))));
   }
 
   /**
@@ -162,6 +199,7 @@ final class FaultRun implements AutoCloseable {
     if (privileged) {
       kinds.add(new Kind("cut off", this::cutOff));
       kinds.add(new Kind("on a full disk", (manager, millis) -> fill(millis)));
+      kinds.addAll(addressFaults());
     }
     Collections.shuffle(kinds, random);
     kinds.add(
@@ -181,31 +219,33 @@ final class FaultRun implements AutoCloseable {
   }
 
   private void strike(Kind kind) throws IOException, InterruptedException {
-    int victim = 1 + random.nextInt(MANAGERS);
+    int victim = 1 + random.nextInt(size);
     long millis = onlyPauses ? 1L + random.nextInt(MAX_PAUSE_MILLIS) : 300L + random.nextInt(3700);
     long begin = System.nanoTime();
-    kind.fault.strike(victim, millis);
-    String newest = ledger.newest();
-    for (int number = 1; number <= MANAGERS; number++) {
-      awaitWrite(number, newest, kind.name);
+    try {
+      kind.fault.strike(victim, millis);
+      for (int number = 1; number <= size; number++) {
+        awaitNewestWrite(number);
+      }
+    } catch (IllegalStateException broken) {
+      ledger.violation("when a manager was " + kind.name + ": " + broken.getMessage());
+      return;
     }
     log.accept(
         String.format(
             Locale.ROOT,
-            "a manager was %s for %.1f s; the check of all managers finished after %.1f s",
+            "a manager was %s; the check of all managers finished after %.1f s",
             kind.name,
-            millis / 1000.0,
             (System.nanoTime() - begin) / 1e9));
   }
 
-  private void awaitWrite(int number, String write, String after) throws InterruptedException {
+  private void awaitNewestWrite(int number) throws InterruptedException {
+    String write = ledger.newest();
     long end = System.nanoTime() + RECOVERY.toNanos();
     String answer = ask(number, "has " + write);
     while (!answer.equals("OK true")) {
       if (System.nanoTime() > end) {
-        ledger.violation(
-            "manager " + number + " did not recover after a manager was " + after + ": " + answer);
-        return;
+        throw new IllegalStateException("manager " + number + " did not recover: " + answer);
       }
       Thread.sleep(50);
       answer = ask(number, "has " + write);
@@ -237,24 +277,24 @@ final class FaultRun implements AutoCloseable {
   }
 
   /** Returns the number of the leader, waiting until the swarm's state names exactly one. */
-  private int leader() throws InterruptedException {
+  private int leader(int asked) throws InterruptedException {
     long end = System.nanoTime() + RECOVERY.toNanos();
-    String answer = ask(1, "leader");
+    String answer = ask(asked, "leader");
     while (!answer.matches("OK m\\d")) {
       if (System.nanoTime() > end) {
         throw new IllegalStateException(
             "no leader was elected in time; the last answer was: " + answer);
       }
       Thread.sleep(50);
-      answer = ask(1, "leader");
+      answer = ask(asked, "leader");
     }
     return Integer.parseInt(answer.substring("OK m".length()));
   }
 
   private void pauseLeader(long millis) throws IOException, InterruptedException {
-    int leader = leader();
+    int leader = leader(1);
     pause(leader, millis);
-    int next = leader();
+    int next = leader(1);
     if (next != leader) {
       ledger.violation("the leadership moved to m" + next + " after a short pause of m" + leader);
     }
@@ -269,7 +309,7 @@ final class FaultRun implements AutoCloseable {
    */
   private void replaceLeader(Step isolate, Step restore, long millis)
       throws IOException, InterruptedException {
-    int leader = leader();
+    int leader = leader(1);
     clients.writeTo(any -> false);
     Thread.sleep(IDLE_MILLIS);
     isolate.on(leader);
@@ -330,6 +370,43 @@ final class FaultRun implements AutoCloseable {
       }
     }
     Files.delete(busy);
+  }
+
+  private final class AllManagers implements AddressFaults.Managers {
+    @Override
+    public int size() {
+      return size;
+    }
+
+    @Override
+    public ManagerProcess process(int number) {
+      return managers.get(number - 1);
+    }
+
+    @Override
+    public void restart(int number) throws IOException {
+      process(number).restart();
+    }
+
+    @Override
+    public int leader(int asked) throws InterruptedException {
+      return FaultRun.this.leader(asked);
+    }
+
+    @Override
+    public boolean confirmsNewWrite(int writer, Duration limit) {
+      String command = "write minority-" + Integer.toHexString(random.nextInt());
+      return CompletableFuture.supplyAsync(
+              () -> ask(writer, command), work -> new Thread(work, "minority-write").start())
+          .completeOnTimeout("", limit.toMillis(), TimeUnit.MILLISECONDS)
+          .join()
+          .startsWith("OK");
+    }
+
+    @Override
+    public void awaitHealth(int number) throws InterruptedException {
+      awaitNewestWrite(number);
+    }
   }
 
   @Override

@@ -1,22 +1,25 @@
 package io.swarm4j.examples.faults;
 
 import io.swarm4j.examples.DataFolder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code faults} command. It injects real faults into three manager processes and checks that
+ * The {@code faults} command. It injects real faults into several manager processes and checks that
  * they stay consistent.
  */
 @Command(
     name = "faults",
     mixinStandardHelpOptions = true,
     description =
-        "Runs three managers as processes. It kills, pauses and disconnects them, and fills and"
-            + " slows down their disks. Checks that no confirmed write is lost, that no read is"
+        "Runs three and then five managers as processes. It kills, pauses and disconnects them, fills and"
+            + " slows down their disks, and restarts them at each other's addresses. Checks that no confirmed write is lost, that no read is"
             + " stale, and that the history of all calls is linearizable.",
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
@@ -43,19 +46,26 @@ public final class FaultsCommand implements Callable<Integer> {
               + " does not change.")
   private boolean pauses;
 
+  @Mixin private ClusterSizes sizes = new ClusterSizes();
+
   @Override
   @SuppressWarnings("ClosingStandardOutputStreams") // The run only prints to the stream.
   public Integer call() throws Exception {
+    List<Integer> all = sizes.get();
     System.out.println("seed " + seed);
     Path directory = DataFolder.create();
-    ConfirmedWrites ledger;
-    try (FaultRun run = new FaultRun(directory, seed, pauses, System.out::println)) {
-      ledger = run.run(Duration.ofSeconds(seconds));
-    }
-    System.out.println(ledger.report());
-    if (!ledger.isSound()) {
-      System.out.println("the managers' data, their logs and the history are in " + directory);
-      return 1;
+    for (int size : all) {
+      System.out.println(size + " managers");
+      Path own = Files.createTempDirectory(directory, size + "-managers");
+      ConfirmedWrites ledger;
+      try (FaultRun run = new FaultRun(own, size, seed, pauses, System.out::println)) {
+        ledger = run.run(Duration.ofSeconds(seconds).dividedBy(all.size()));
+      }
+      System.out.println(ledger.report());
+      if (!ledger.isSound()) {
+        System.out.println("the managers' data, their logs and the history are in " + own);
+        return 1;
+      }
     }
     new DataFolder(directory).close();
     return 0;

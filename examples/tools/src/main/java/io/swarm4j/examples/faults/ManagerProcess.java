@@ -117,6 +117,11 @@ final class ManagerProcess implements AutoCloseable {
             listen));
   }
 
+  /** Sets the address on which the process listens from its next start on. */
+  void listenAt(String address) {
+    command.set(command.size() - 1, address);
+  }
+
   private Connection start(String... more) throws IOException {
     Process process =
         new ProcessBuilder(Stream.concat(command.stream(), Stream.of(more)).toList())

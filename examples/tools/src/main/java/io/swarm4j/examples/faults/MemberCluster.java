@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs three processes of an application that embeds a cluster, and observes their work through a
- * {@link FencedResource}. The members are numbered 1 to 3. A "part" of their work is the
+ * Runs several processes of an application that embeds a cluster, and observes their work through a
+ * {@link FencedResource}. The members are numbered from 1. A "part" of their work is the
  * application's singleton or one of its shards.
  *
  * <p>This object owns the processes and the settings for their next start, and must be controlled
@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * all members share this machine's clock.
  */
 public final class MemberCluster implements AutoCloseable {
+  /** The default number of members. */
   public static final int MEMBERS = 3;
 
   /**
@@ -47,11 +48,12 @@ public final class MemberCluster implements AutoCloseable {
   private final int period;
   private final List<String> addresses = new ArrayList<>();
   private final List<ManagerProcess> members = new ArrayList<>();
-  private final int[] versions = {1, 1, 1};
-  private final int[] copies = {0, 0, 0};
-  private final Duration[] extraFailover = {Duration.ZERO, Duration.ZERO, Duration.ZERO};
-  private final boolean[] newSecret = new boolean[MEMBERS];
-  private final boolean[] longerList = new boolean[MEMBERS];
+  private final int size;
+  private final int[] versions;
+  private final int[] copies;
+  private final Duration[] extraFailover;
+  private final boolean[] newSecret;
+  private final boolean[] longerList;
   private final FencedResource resource;
   private final CallLedger ledger = new CallLedger();
 
@@ -63,6 +65,16 @@ public final class MemberCluster implements AutoCloseable {
    *     there is no scheduled job, and the singleton and the shards do no work
    */
   public MemberCluster(Path directory, Duration failover, int period) {
+    this(directory, failover, period, MEMBERS);
+  }
+
+  MemberCluster(Path directory, Duration failover, int period, int size) {
+    this.size = size;
+    this.versions = IntStream.generate(() -> 1).limit(size).toArray();
+    this.copies = new int[size];
+    this.extraFailover = Collections.nCopies(size, Duration.ZERO).toArray(Duration[]::new);
+    this.newSecret = new boolean[size];
+    this.longerList = new boolean[size];
     this.directory = directory;
     this.failover = failover;
     this.period = period;
@@ -80,17 +92,17 @@ public final class MemberCluster implements AutoCloseable {
     int port = network == null ? freePorts() : 0;
     // Allocates one address more than there are members. Nothing runs at the extra address. It is
     // used only to test a longer list of members.
-    for (int number = 1; number <= MEMBERS + 1; number++) {
+    for (int number = 1; number <= size + 1; number++) {
       String address =
           network == null
               ? "127.0.0.1:" + (port + 2 * (number - 1))
-              : network.address(number) + ":2377";
+              : network.listenAddress(number);
       addresses.add(address);
     }
-    for (int number = 1; number <= MEMBERS; number++) {
+    for (int number = 1; number <= size; number++) {
       members.add(newProcess(number, network));
     }
-    for (int number = 1; number <= MEMBERS; number++) {
+    for (int number = 1; number <= size; number++) {
       restart(number);
     }
     awaitShares();
@@ -103,7 +115,7 @@ public final class MemberCluster implements AutoCloseable {
         MemberProgram.class,
         folder(number),
         name,
-        addresses.get(number - 1),
+        network == null ? addresses.get(number - 1) : network.listenAddress(number),
         network == null ? List.of() : network.add(number),
         line -> {
           resource.handle(name, line);
@@ -157,7 +169,7 @@ public final class MemberCluster implements AutoCloseable {
 
   /**
    * Toggles whether the list of member addresses that one cluster member is configured with
-   * contains a fourth address. The change takes effect at the member's next start.
+   * contains one more address. The change takes effect at the member's next start.
    */
   void changeList(int number) {
     longerList[number - 1] ^= true;
@@ -175,10 +187,10 @@ public final class MemberCluster implements AutoCloseable {
    * Finds a range of consecutive free ports, with two ports for each member, and returns the lowest
    * port. The range lies below the ephemeral ports.
    */
-  private static int freePorts() {
+  private int freePorts() {
     while (true) {
       int first = ThreadLocalRandom.current().nextInt(10_000, 20_000);
-      if (IntStream.range(first, first + 2 * (MEMBERS + 1)).allMatch(MemberCluster::isFree)) {
+      if (IntStream.range(first, first + 2 * (size + 1)).allMatch(MemberCluster::isFree)) {
         return first;
       }
     }
@@ -205,6 +217,43 @@ public final class MemberCluster implements AutoCloseable {
     return members.get(number - 1);
   }
 
+  /** Returns the operations on the members that {@link AddressFaults} needs. */
+  AddressFaults.Managers managers() {
+    return new AddressFaults.Managers() {
+      @Override
+      public int size() {
+        return size;
+      }
+
+      @Override
+      public ManagerProcess process(int number) {
+        return MemberCluster.this.process(number);
+      }
+
+      @Override
+      public void restart(int number) throws IOException {
+        MemberCluster.this.restart(number);
+      }
+
+      @Override
+      public int leader(int asked) throws InterruptedException {
+        return MemberCluster.this.leader(asked);
+      }
+
+      @Override
+      public boolean confirmsNewWrite(int writer, Duration limit) throws InterruptedException {
+        Instant since = Instant.now();
+        Thread.sleep(limit.toMillis()); // The clients of each member write once per second.
+        return ledger.hasConfirmedSince(since);
+      }
+
+      @Override
+      public void awaitHealth(int number) throws InterruptedException {
+        MemberCluster.this.awaitHealth(number);
+      }
+    };
+  }
+
   FencedResource resource() {
     return resource;
   }
@@ -219,7 +268,7 @@ public final class MemberCluster implements AutoCloseable {
    */
   void awaitWatches() throws InterruptedException {
     Instant now = Instant.now();
-    for (int number = 1; number <= MEMBERS; number++) {
+    for (int number = 1; number <= size; number++) {
       String member = name(number);
       await("the watch of " + member, () -> ledger.hasSeenSince(member, now));
     }
@@ -238,7 +287,7 @@ public final class MemberCluster implements AutoCloseable {
     Files.createDirectories(folder(number));
     Stream<String> settings =
         Stream.of(
-            String.join(",", longerList[number - 1] ? addresses : addresses.subList(0, MEMBERS)),
+            String.join(",", longerList[number - 1] ? addresses : addresses.subList(0, size)),
             failover.plus(extraFailover[number - 1]).toString(),
             versions[number - 1] + ".0",
             String.valueOf(period),
@@ -268,11 +317,15 @@ public final class MemberCluster implements AutoCloseable {
 
   /** Waits until there is a leader and returns its member number. */
   public int leader() throws InterruptedException {
+    return leader(1);
+  }
+
+  private int leader(int asked) throws InterruptedException {
     String[] answer = {""};
     await(
         "a leader",
         () -> {
-          answer[0] = process(1).ask("leader");
+          answer[0] = process(asked).ask("leader");
           return answer[0].matches("OK m[0-9]");
         });
     return Integer.parseInt(answer[0].substring("OK m".length()));
@@ -341,7 +394,7 @@ public final class MemberCluster implements AutoCloseable {
    * and this work is evenly distributed among the members.
    */
   public void awaitShares() throws InterruptedException {
-    for (int number = 1; number <= MEMBERS; number++) {
+    for (int number = 1; number <= size; number++) {
       awaitHealth(number);
     }
     Instant since = period == 0 ? Instant.MIN : Instant.now();
@@ -349,8 +402,8 @@ public final class MemberCluster implements AutoCloseable {
     await(
         "an even share for each member",
         () ->
-            IntStream.rangeClosed(1, MEMBERS)
-                .allMatch(each -> heldBy(each).size() >= MemberProgram.SHARDS / MEMBERS));
+            IntStream.rangeClosed(1, size)
+                .allMatch(each -> heldBy(each).size() >= MemberProgram.SHARDS / size));
   }
 
   /** Waits until a member reports no troubles. After a timeout, the error lists its troubles. */

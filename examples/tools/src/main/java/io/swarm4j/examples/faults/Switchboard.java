@@ -18,6 +18,8 @@ final class Switchboard implements AutoCloseable {
   private final List<String> namespaces = new ArrayList<>();
 
   private final Map<Integer, String> cables = new HashMap<>();
+  private final Map<Integer, String> places = new HashMap<>();
+  private final Map<Integer, String> moved = new HashMap<>();
 
   Switchboard() throws IOException, InterruptedException {
     namespace(name);
@@ -44,17 +46,39 @@ final class Switchboard implements AutoCloseable {
     String place = name + "-" + namespaces.size();
     String cable = "cable" + namespaces.size();
     cables.put(number, cable);
+    places.put(number, place);
     namespace(place);
     ip("link", "add", "eth0", "netns", place, "type", "veth", "peer", "name", cable, "netns", name);
     ip("-n", place, "addr", "add", address(number) + "/24", "dev", "eth0");
     ip("-n", place, "link", "set", "lo", "up");
     ip("-n", place, "link", "set", "eth0", "up");
     ip("-n", name, "link", "set", cable, "master", "switch", "up");
-    return List.of("nsenter", "--net=/run/netns/" + place);
+    return prefix(number);
   }
 
+  /** Returns the command prefix that runs a process in a manager's namespace. */
+  List<String> prefix(int number) {
+    return List.of("nsenter", "--net=/run/netns/" + places.get(number));
+  }
+
+  /** Returns the current IP address of a manager. */
   String address(int number) {
-    return "10.79.0." + number;
+    return moved.getOrDefault(number, "10.79.0." + number);
+  }
+
+  String listenAddress(int number) {
+    return address(number) + ":2377";
+  }
+
+  /** Replaces the IP address of a manager, and clears the other managers' ARP caches. */
+  void assign(int number, String address) throws IOException, InterruptedException {
+    String place = Objects.requireNonNull(places.get(number));
+    ip("-n", place, "addr", "flush", "dev", "eth0");
+    ip("-n", place, "addr", "add", address + "/24", "dev", "eth0");
+    moved.put(number, address);
+    for (String each : places.values()) {
+      ip("-n", each, "neigh", "flush", "all");
+    }
   }
 
   /** Disconnects a manager from all others by taking its link down. */

@@ -21,7 +21,7 @@ class ClusterRunTest {
   @Timeout(600)
   void workersSurviveEachKindOfFault() throws Exception {
     Consumer<String> log = System.out::println;
-    try (ClusterRun run = new ClusterRun(directory, 7, Duration.ofSeconds(5), log)) {
+    try (ClusterRun run = new ClusterRun(directory, 3, 7, Duration.ofSeconds(5), log)) {
       assertThat(run.run(ClusterRun.Kind.values().length)).isEmpty();
     }
   }

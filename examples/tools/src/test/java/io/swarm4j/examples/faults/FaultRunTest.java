@@ -19,8 +19,21 @@ class FaultRunTest {
   @SuppressWarnings("ClosingStandardOutputStreams") // The run only prints to the stream.
   void managersLoseNothingThatTheyHaveConfirmed() throws Exception {
     ConfirmedWrites ledger;
-    try (FaultRun run = new FaultRun(directory, 7, false, System.out::println)) {
+    try (FaultRun run = new FaultRun(directory, 3, 7, false, System.out::println)) {
       ledger = run.run(Duration.ofSeconds(25));
+    }
+
+    assertThat(ledger.isSound()).as(ledger.report()).isTrue();
+  }
+
+  @Test
+  @Tag("integration")
+  @Timeout(600)
+  @SuppressWarnings("ClosingStandardOutputStreams") // The run only prints to the stream.
+  void fiveManagersLoseNothingWhenTheyGetEachOthersAddresses() throws Exception {
+    ConfirmedWrites ledger;
+    try (FaultRun run = new FaultRun(directory, 5, 7, false, System.out::println)) {
+      ledger = run.runAddressFaults();
     }
 
     assertThat(ledger.isSound()).as(ledger.report()).isTrue();
