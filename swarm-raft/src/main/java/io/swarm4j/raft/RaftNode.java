@@ -1,5 +1,6 @@
 package io.swarm4j.raft;
 
+import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.raft.internal.ratis.BindCheck;
@@ -193,13 +194,15 @@ final class RaftNode implements AutoCloseable {
       }
       built.start();
       Division own = Division.of(built.getDivision(group));
-      quorum =
-          new QuorumCheck(own, options.time().newThreads("swarm-raft-" + options.id() + "-reads"));
+      Loop watching = options.time().newLoop("swarm-raft-" + options.id() + "-watch");
+      BlockingWork reads =
+          new BlockingWork(options.time(), "swarm-raft-" + options.id() + "-reads", watching);
+      addCleanup(reads::finish);
+      quorum = new QuorumCheck(own, reads);
       division = own;
       known.begin(own::lastCommitted);
-      Loop looks = options.time().newLoop("swarm-raft-" + options.id() + "-watch");
       addCleanup(
-          new MemberWatch(() -> MemberFile.isMissing(options.directory()), own, looks, events)
+          new MemberWatch(() -> MemberFile.isMissing(options.directory()), own, watching, events)
               ::close);
       Loop disk = options.time().newLoop("swarm-raft-" + options.id() + "-disk");
       addCleanup(

@@ -8,7 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -39,16 +40,16 @@ public final class QuorumCheck {
   private static final long NO_ANSWER = -1;
 
   private final Division division;
-  private final ThreadFactory threads;
+  private final Executor blocking;
   private final Map<RaftPeerId, Peer> peers = new ConcurrentHashMap<>();
 
   /**
-   * Creates a quorum check that has at most one query in flight for each peer, each on a thread
-   * from {@code threads}.
+   * Creates a quorum check that has at most one query in flight for each peer, and that runs these
+   * queries on {@code blocking}.
    */
-  public QuorumCheck(Division division, ThreadFactory threads) {
+  public QuorumCheck(Division division, Executor blocking) {
     this.division = division;
-    this.threads = threads;
+    this.blocking = blocking;
   }
 
   /**
@@ -164,8 +165,13 @@ public final class QuorumCheck {
         next = null;
         asking = answer != null;
       }
-      if (answer != null) {
-        threads.newThread(() -> answered(answer, ask())).start();
+      if (answer == null) {
+        return;
+      }
+      try {
+        blocking.execute(() -> answered(answer, ask()));
+      } catch (RejectedExecutionException closed) {
+        answered(answer, NO_ANSWER);
       }
     }
 
