@@ -31,7 +31,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Parameters(
       description =
           "Benchmarks to run: start, create, scale, place, place-large, heap, logs, commit,"
-              + " transact, snapshot, failover, handover, sessions, lb, health, dns, api, metrics,"
+              + " transact, read, snapshot, failover, handover, sessions, lb, health, dns, api, metrics,"
               + " scopes, usage, kernel, update, move, loss, loss-drain, sim-case, sim-day,"
               + " sim-large, node, footprint, docker.")
   private List<String> names = new ArrayList<>();

@@ -19,6 +19,7 @@ enum Benchmark {
   LOGS(LogsBench::run),
   COMMIT(CommitBench::writes, Program.ETCD),
   TRANSACT(CommitBench::transactions, Program.ETCD),
+  READ(ReadBench::run, Program.ETCD),
   SNAPSHOT(SnapshotBench::run),
   FAILOVER(FailoverBench::run),
   HANDOVER(HandoverBench::run),

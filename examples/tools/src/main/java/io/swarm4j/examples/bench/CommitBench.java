@@ -22,12 +22,13 @@ final class CommitBench {
    */
   private static final double TRANSACTION_WARM_UP_SECONDS = 25;
 
+  private static final double LATENCY_TARGET = 1.5;
   private static final double SECONDS = 2;
   private static final double MIN_SECONDS = 0.1;
 
   private final Extent extent;
 
-  private CommitBench(Extent extent) {
+  CommitBench(Extent extent) {
     this.extent = extent;
   }
 
@@ -45,7 +46,13 @@ final class CommitBench {
         for (int size : new int[] {SMALL, LARGE}) {
           List<List<CommitLoad>> loads = bench.alternate(List.of(swarm, etcd), window, size);
           all.add(
-              new Cell("commit", window, size, 3, loads.get(0))
+              new Cell(
+                      "commit",
+                      "updates/s",
+                      window,
+                      size,
+                      window == 1 ? LATENCY_TARGET : 3,
+                      loads.get(0))
                   .comparedWith("of etcd's", etcd.version(), loads.get(1)));
         }
       }
@@ -67,7 +74,14 @@ final class CommitBench {
       List<Measurement> all = new ArrayList<>();
       for (int window : WINDOWS) {
         List<List<CommitLoad>> loads = bench.alternate(targets, window, SMALL);
-        Cell cell = new Cell("transact", window, SMALL, 2.5, loads.get(0));
+        Cell cell =
+            new Cell(
+                "transact",
+                "updates/s",
+                window,
+                SMALL,
+                window == 1 ? LATENCY_TARGET : 2.5,
+                loads.get(0));
         all.add(cell.comparedWith("of etcd's transactions", etcd.version(), loads.get(1)));
         all.add(cell.comparedWith("of etcd's puts", etcd.version(), loads.get(2)));
       }
@@ -75,12 +89,12 @@ final class CommitBench {
     }
   }
 
-  private CommitLoad load(CommitTarget target, int window, int size, double seconds) {
+  CommitLoad load(CommitTarget target, int window, int size, double seconds) {
     return CommitLoad.run(target, window, size, extent.smallest() ? MIN_SECONDS : seconds);
   }
 
   /** Measures the targets in turn, and returns the samples of each target. */
-  private List<List<CommitLoad>> alternate(List<CommitTarget> targets, int window, int size) {
+  List<List<CommitLoad>> alternate(List<CommitTarget> targets, int window, int size) {
     List<List<CommitLoad>> loads = new ArrayList<>();
     targets.forEach(target -> loads.add(new ArrayList<>()));
     for (int sample = 0; sample < extent.samples(); sample++) {
@@ -92,14 +106,14 @@ final class CommitBench {
   }
 
   /**
-   * Swarm4J's samples for one number of concurrent writes and one size. A single write at a time is
-   * judged by its latency, and concurrent writes are judged by their throughput.
+   * Swarm4J's samples for one number of concurrent operations and one size. A single operation at a
+   * time is judged by its latency, and concurrent operations are judged by their throughput.
    *
-   * @param throughputTarget the multiple of etcd's throughput that Swarm4J should reach
+   * @param rate the name of the throughput
+   * @param target the multiple of etcd's latency or throughput that Swarm4J should reach
    */
-  private record Cell(
-      String benchmark, int window, int size, double throughputTarget, List<CommitLoad> ours) {
-    private static final double LATENCY_TARGET = 1.5;
+  record Cell(
+      String benchmark, String rate, int window, int size, double target, List<CommitLoad> ours) {
 
     Measurement comparedWith(String unit, String etcdVersion, List<CommitLoad> theirs) {
       return new Measurement(
@@ -107,7 +121,7 @@ final class CommitBench {
               Locale.ROOT,
               "%s: %s, window %d, %d B",
               benchmark,
-              isLatency() ? "median latency" : "updates/s",
+              isLatency() ? "median latency" : rate,
               window,
               size),
           unit,
@@ -115,7 +129,7 @@ final class CommitBench {
               .mapToDouble(i -> figure(ours.get(i)) / figure(theirs.get(i)))
               .toArray(),
           !isLatency(),
-          isLatency() ? LATENCY_TARGET : throughputTarget,
+          target,
           "etcd " + etcdVersion + " " + median(theirs) + ", Swarm4J " + median(ours));
     }
 

@@ -26,6 +26,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
  */
 final class EtcdClient implements AutoCloseable {
   private static final MethodDescriptor<byte[], byte[]> PUT = method("etcdserverpb.KV/Put");
+  private static final MethodDescriptor<byte[], byte[]> RANGE = method("etcdserverpb.KV/Range");
   private static final MethodDescriptor<byte[], byte[]> STATUS =
       method("etcdserverpb.Maintenance/Status");
   private static final MethodDescriptor<byte[], byte[]> TXN = method("etcdserverpb.KV/Txn");
@@ -56,6 +57,17 @@ final class EtcdClient implements AutoCloseable {
 
   CompletableFuture<?> put(byte[] key, byte[] value) {
     return call(PUT, putRequest(key, value, 0));
+  }
+
+  /** Reads a key linearizably, which is etcd's default. The result fails if the key is missing. */
+  CompletableFuture<?> get(byte[] key) {
+    return call(RANGE, field(1, key))
+        .thenAccept(
+            reply -> {
+              if (number(reply, 4) != 1) {
+                throw new IllegalStateException("etcd did not find the key");
+              }
+            });
   }
 
   /** Creates a lease, and returns its id. Keys that are attached to a lease expire with it. */

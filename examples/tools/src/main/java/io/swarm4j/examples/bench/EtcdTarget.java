@@ -110,6 +110,11 @@ final class EtcdTarget implements CommitTarget {
     return clients.get(leader).put(utf8("c" + key), value);
   }
 
+  /** Reads a key at the leader or at a follower. */
+  CompletionStage<?> get(int key, boolean atLeader) {
+    return clients.get(atLeader ? leader : (leader + 1) % MEMBERS).get(utf8("c" + key));
+  }
+
   /**
    * Returns a target that does the work of a {@link TransactionTarget} in this etcd cluster. Each
    * write checks that its request id is new, and stores the value together with a receipt that
