@@ -1,6 +1,7 @@
 package io.swarm4j.store;
 
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * Counters of a manager's activity since it started.
@@ -8,10 +9,30 @@ import java.time.Duration;
  * @param commits the number of transactions that the manager has committed as the leader
  * @param commitTime the total time from the start of those transactions until their commit
  * @param elections the number of times that the manager became the leader
+ * @param refusedWrites the number of writes that the manager has forwarded as a follower and that
+ *     the leader has refused, by the name of the check. The manager retries such a write. This
+ *     component exists since 0.6.0
  * @since 0.2.0
  */
-public record StoreCounts(long commits, Duration commitTime, long elections) {
+public record StoreCounts(
+    long commits, Duration commitTime, long elections, Map<String, Long> refusedWrites) {
   static final StoreCounts NONE = new StoreCounts(0, Duration.ZERO, 0);
+
+  /** Creates the counters with a copy of {@code refusedWrites}. */
+  public StoreCounts {
+    refusedWrites = Map.copyOf(refusedWrites);
+  }
+
+  /**
+   * Creates the counters of a manager that has had no write refused.
+   *
+   * @param commits the number of committed transactions
+   * @param commitTime the total duration of those transactions
+   * @param elections the number of times that the manager became the leader
+   */
+  public StoreCounts(long commits, Duration commitTime, long elections) {
+    this(commits, commitTime, elections, Map.of());
+  }
 
   StoreCounts committed(Duration took) {
     return new StoreCounts(commits + 1, commitTime.plus(took), elections);

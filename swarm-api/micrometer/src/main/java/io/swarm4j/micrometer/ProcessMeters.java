@@ -3,6 +3,7 @@ package io.swarm4j.micrometer;
 import io.micrometer.core.instrument.Tags;
 import io.swarm4j.Counts;
 import io.swarm4j.Swarm;
+import io.swarm4j.assembly.internal.WriteCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.ToLongFunction;
@@ -38,6 +39,15 @@ final class ProcessMeters {
         "swarm.elections",
         "How often this manager became the leader",
         c -> c.store().elections());
+    for (WriteCheck check : WriteCheck.values()) {
+      meters.count(
+          "swarm.writes.refused",
+          Tags.of("check", check.label()),
+          null,
+          "Writes that this manager has forwarded as a follower, and that the leader has refused",
+          this,
+          self -> self.counts().store().refusedWrites().getOrDefault(check.label(), 0L));
+    }
     meters.bytes("swarm.store.size", "Size of this manager's files", () -> counts().diskBytes());
     count(
         meters,

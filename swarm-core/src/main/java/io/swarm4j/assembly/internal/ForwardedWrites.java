@@ -18,11 +18,13 @@ import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.StoredKind;
 import io.swarm4j.store.internal.StoredKind.Conflict;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,26 +32,22 @@ import org.jspecify.annotations.Nullable;
  * The follower runs a request on its own copy of the state, and sends the resulting changes. The
  * leader commits them only if the request would have made the same changes on the leader's state.
  *
- * <p>The objects that the request writes must still be as the request saw them. For the objects
- * that it has only read, the check is coarser. They count as unchanged if no object in the
- * request's scope has since been created, deleted or given a new spec (see {@link
- * ConflictTracker}). This check ignores tasks, and the progress of nodes and roll-outs.
+ * <p>{@link WriteCheck} lists the checks. The objects that the request writes must still be as the
+ * request saw them, and the queries that the follower's store has recorded must have the same
+ * answers (see {@link ValidatedRead}). An application's transaction also declares the reads of its
+ * function (see {@link Premise}).
  *
- * <p>If the check fails and the request writes a single object, the leader validates that object
- * again on the newest state. This step is called readmission. It keeps a client that constantly
- * writes through the leader from starving the clients of followers. Readmission is not used if the
- * request might have written more objects on the newest state, such as another service of the same
- * stack. If readmission is not possible or fails, the follower catches up and runs the request
- * again.
+ * <p>For specs, there is a coarser check in addition, because a retried request does not send its
+ * reads of specs. Specs count as unchanged if no object in the request's scope has since been
+ * created, deleted or given a new spec (see {@link ConflictTracker}). This check ignores records,
+ * tasks, and the progress of nodes and roll-outs.
  *
- * <p>An application's transaction declares what it has read, and only those reads are checked.
- * Writes of application-defined records therefore do not count as changes of specs, and independent
- * transactions do not conflict.
- *
- * <p>The follower's store also records every query that a request makes. The write carries these
- * queries as {@link ValidatedRead}s, and is refused if any of them has a different answer on the
- * leader. This covers reads that no API method declares, such as the owner of an object and the
- * dependents of a removed record.
+ * <p>If a spec has changed and the request writes a single object or is a transaction, the leader
+ * validates the written objects again on the newest state. This step is called readmission. It
+ * keeps a client that constantly writes through the leader from starving the clients of followers.
+ * Readmission is not used if the request might have written more objects on the newest state, such
+ * as another service of the same stack. If a check fails, the follower catches up and runs the
+ * request again.
  *
  * <p>A request that arrives again, because its response was lost or late, gets the same response.
  * This class is confined to the leader's loop.
@@ -59,13 +57,13 @@ final class ForwardedWrites implements Reconciler {
    * Tracks recent changes to data that users set, such as the spec of a service or node. A write
    * that a follower has forwarded is checked for conflicts with these changes.
    */
-  private final ConflictTracker specified = new ConflictTracker(ForwardedWrites::isSpecified);
+  private final ConflictTracker specChanges = new ConflictTracker(ForwardedWrites::changesSpec);
 
   /**
    * Tracks deletions of objects other than tasks, so that a repeated request cannot create an
    * object again after a user has deleted it.
    */
-  private final ConflictTracker deleted = new ConflictTracker(ForwardedWrites::isDeleted);
+  private final ConflictTracker deletions = new ConflictTracker(ForwardedWrites::isDeleted);
 
   private final BiPredicate<State, StoreObject> readmission;
 
@@ -78,9 +76,22 @@ final class ForwardedWrites implements Reconciler {
    */
   private final Set<Long> refused = new LinkedHashSet<>();
 
+  private final Set<WriteCheck> checks;
+
   ForwardedWrites(BiPredicate<State, StoreObject> readmission, AppliedRequestIds applied) {
+    this(readmission, applied, EnumSet.allOf(WriteCheck.class));
+  }
+
+  /**
+   * Creates an instance that makes only some checks, so that a test can show what each prevents.
+   */
+  ForwardedWrites(
+      BiPredicate<State, StoreObject> readmission,
+      AppliedRequestIds applied,
+      Set<WriteCheck> checks) {
     this.applied = applied;
     this.readmission = readmission;
+    this.checks = checks;
   }
 
   /**
@@ -95,22 +106,16 @@ final class ForwardedWrites implements Reconciler {
     if (earlier != null) {
       return new Outcome(earlier, earlier);
     }
-    List<Premise> premises = request.premises();
-    if (refused.contains(request.number())
-        // Applied writes are remembered for a limited time, to detect duplicates. Refuse a write
-        // that is too old for this check, because it may have been applied already.
-        || RequestReceipts.horizon(tx) > request.base()
-        || !hasExpectedVersions(tx, request)
-        || !ValidatedRead.hold(request.reads(), (StoreTransaction) tx)
-        || overlooksRuns(tx, request)
-        || !(premises == null
-            ? applyRequest(tx, request)
-            : applyTransaction((StoreTransaction) tx, request, premises))) {
+    WriteCheck failed = firstFailedCheck((StoreTransaction) tx, request);
+    if (failed == null && !write((StoreTransaction) tx, request)) {
+      failed = WriteCheck.SPEC_CHANGED;
+    }
+    if (failed != null) {
       refused.add(request.number());
       if (refused.size() > AppliedRequestIds.MAX_RECENT) {
         refused.remove(refused.iterator().next());
       }
-      return new Outcome(null, newest);
+      return new Outcome(null, newest, refusal(failed, tx, request));
     }
     if (receipt != null) {
       RequestReceipts.store(tx, receipt);
@@ -143,10 +148,59 @@ final class ForwardedWrites implements Reconciler {
         : Long.valueOf(stored.meta().version());
   }
 
-  private boolean applyRequest(Transaction tx, Write request) {
-    if (!scopesAreOpen(tx, request)
-        || !(specified.noneSince(request, tx) || isReadmitted(tx, request))) {
-      return false;
+  private @Nullable WriteCheck firstFailedCheck(StoreTransaction tx, Write request) {
+    for (WriteCheck check : checks) {
+      if (fails(check, tx, request)) {
+        return check;
+      }
+    }
+    return null;
+  }
+
+  private boolean fails(WriteCheck check, StoreTransaction tx, Write request) {
+    List<Premise> premises = request.premises();
+    return switch (check) {
+      case ALREADY_REFUSED -> refused.contains(request.number());
+      case BELOW_HORIZON -> RequestReceipts.horizon(tx) > request.base();
+      case WRITTEN_OBJECT_CHANGED ->
+          request.changes().size() == 0 || firstChangedObject(tx, request) != null;
+      case READ_CHANGED -> !ValidatedRead.hold(request.reads(), tx);
+      case JOB_RUN_STARTED -> overlooksRuns(tx, request);
+      case TRANSACTION_READ_CHANGED ->
+          premises != null && Premise.firstChanged(premises, tx) != null;
+      // The premises of a transaction include its scopes.
+      case SCOPE_REMOVED -> premises == null && !scopesAreOpen(tx, request);
+      // A transaction is readmitted while it is written, because its objects may refer to each
+      // other.
+      case SPEC_CHANGED ->
+          premises == null && !specChanges.noneSince(request, tx) && !isReadmitted(tx, request);
+    };
+  }
+
+  private static WriteRefusal refusal(WriteCheck check, Transaction tx, Write request) {
+    if (check == WriteCheck.TRANSACTION_READ_CHANGED) {
+      List<Premise> premises = Objects.requireNonNull(request.premises());
+      return WriteRefusal.of(Objects.requireNonNull(Premise.firstChanged(premises, tx)));
+    }
+    Id changed =
+        check == WriteCheck.WRITTEN_OBJECT_CHANGED ? firstChangedObject(tx, request) : null;
+    String subject =
+        Stream.concat(
+                request.changes().puts().stream(),
+                request.changes().deletes().stream().map(tx::object).filter(Objects::nonNull))
+            .filter(
+                each ->
+                    changed == null ? !RequestReceipts.isReceipt(each) : each.id().equals(changed))
+            .map(WriteRefusal::describe)
+            .findFirst()
+            .orElse("an object that the request deletes");
+    return new WriteRefusal(check.label(), subject);
+  }
+
+  /** Writes the changes of a request. Returns false if a transaction was not readmitted. */
+  private boolean write(StoreTransaction tx, Write request) {
+    if (request.premises() != null) {
+      return writeTransaction(tx, request);
     }
     request.changes().puts().forEach(tx::put);
     request.changes().deletes().forEach(tx::delete);
@@ -154,20 +208,13 @@ final class ForwardedWrites implements Reconciler {
   }
 
   /**
-   * Applies an application's transaction if everything that the transaction has read is unchanged,
-   * and returns whether it was applied. Each element of {@code premises} describes one of these
-   * reads.
-   *
-   * <p>The transaction cannot be applied twice, because it also stores a record of its request id.
-   * The scopes that it uses need no separate check, because they are included in {@code premises}.
+   * Writes the changes of an application's transaction, and returns true. If one of its objects is
+   * not valid in the newest state, writes nothing and returns false.
    */
-  private boolean applyTransaction(StoreTransaction tx, Write request, List<Premise> premises) {
-    if (!Premise.hold(premises, tx)) {
-      return false;
-    }
+  private boolean writeTransaction(StoreTransaction tx, Write request) {
     boolean sameState = request.base() == tx.revision() - 1 && tx.size() == 0;
     boolean ofRecords = request.changes().puts().stream().allMatch(StoredRecord.class::isInstance);
-    boolean sameSpecs = !ofRecords && specified.noneSince(request, tx);
+    boolean sameSpecs = !ofRecords && specChanges.noneSince(request, tx);
     StoreTransaction.Savepoint before = tx.savepoint();
     // Applies the deletions without admission checks, because an application's transaction can
     // delete only records, and no other objects of the swarm.
@@ -207,22 +254,22 @@ final class ForwardedWrites implements Reconciler {
   }
 
   /**
-   * Checks that every object that a request writes or deletes still has the version that the
-   * request saw. Returns false for a request without writes.
+   * Returns the id of the first written or deleted object that no longer has the version that the
+   * request saw, or null if there is none.
    */
-  private static boolean hasExpectedVersions(Transaction tx, Write request) {
+  private static @Nullable Id firstChangedObject(Transaction tx, Write request) {
     int index = 0;
     for (StoreObject put : request.changes().puts()) {
       if (version(tx.object(put.id())) != request.expected().get(index++)) {
-        return false;
+        return put.id();
       }
     }
     for (Id id : request.changes().deletes()) {
       if (version(tx.object(id)) != request.expected().get(index++)) {
-        return false;
+        return id;
       }
     }
-    return request.changes().size() > 0;
+    return null;
   }
 
   /**
@@ -257,8 +304,8 @@ final class ForwardedWrites implements Reconciler {
     // If the object does not exist, accept the request only if nothing has been deleted since the
     // follower ran it. The request may be a retry whose first attempt already created the object.
     // If a user has deleted the object since, the retry must not create it again.
-    return (known || deleted.noneSince(request, tx))
-        && specified.noneInGroupSince(made, request, tx)
+    return (known || deletions.noneSince(request, tx))
+        && specChanges.noneInGroupSince(made, request, tx)
         && readmission.test(tx, made);
   }
 
@@ -271,7 +318,7 @@ final class ForwardedWrites implements Reconciler {
     return change.after() == null && StoredKind.of(change.id()).conflict() != Conflict.NONE;
   }
 
-  private static boolean isSpecified(Change change) {
+  private static boolean changesSpec(Change change) {
     StoreObject before = change.before();
     StoreObject after = change.after();
     if (StoredKind.of(change.id()).conflict() != Conflict.SPEC) {
@@ -294,19 +341,19 @@ final class ForwardedWrites implements Reconciler {
 
   @Override
   public void begin(Control control, Transaction tx) {
-    specified.reset(tx.revision() - 1);
-    deleted.reset(tx.revision() - 1);
+    specChanges.reset(tx.revision() - 1);
+    deletions.reset(tx.revision() - 1);
   }
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
-    specified.note(changes, tx.revision());
-    deleted.note(changes, tx.revision());
+    specChanges.note(changes, tx.revision());
+    deletions.note(changes, tx.revision());
   }
 
   @Override
   public void end() {
-    specified.reset(Long.MAX_VALUE);
-    deleted.reset(Long.MAX_VALUE);
+    specChanges.reset(Long.MAX_VALUE);
+    deletions.reset(Long.MAX_VALUE);
   }
 }

@@ -27,10 +27,12 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -78,6 +80,7 @@ public final class Forwarder implements AutoCloseable {
   private final Chance chance; // Confined to the manager's loop.
   private final Set<Attempt<?>> open = new LinkedHashSet<>(); // Confined to the manager's loop.
   private final OpenOperations<CompletableFuture<?>> results = new OpenOperations<>();
+  private final Map<String, Long> refusals = new ConcurrentSkipListMap<>();
   private volatile boolean closed;
 
   Forwarder(
@@ -104,6 +107,14 @@ public final class Forwarder implements AutoCloseable {
   public void close() {
     closed = true;
     results.forEach(Forwarder::end);
+  }
+
+  /**
+   * Returns how many writes of this manager a leader has refused, by the {@linkplain
+   * WriteCheck#label label} of the check. May be called from any thread.
+   */
+  public Map<String, Long> refusals() {
+    return refusals;
   }
 
   private static void end(CompletableFuture<?> result) {
@@ -170,6 +181,7 @@ public final class Forwarder implements AutoCloseable {
      */
     private boolean caughtUpWithRefusal;
 
+    private @Nullable WriteRefusal lastRefusal;
     private CompletableFuture<?> call = CompletableFuture.completedFuture(null);
 
     Attempt(RequestContext context, Function<Transaction, T> request) {
@@ -235,7 +247,7 @@ public final class Forwarder implements AutoCloseable {
       if (broken != null) {
         fail(new UnavailableException(String.valueOf(broken.getMessage()), broken));
       } else if (!context.mayRetry(conflicts)) {
-        fail(contended(conflicts));
+        fail(contended(conflicts, lastRefusal));
       } else if (manager.isLeading()) {
         open.remove(this);
         runAsLeader();
@@ -397,6 +409,10 @@ public final class Forwarder implements AutoCloseable {
             Long revision = outcome.committed();
             if (revision == null) {
               caughtUpWithRefusal = true;
+              lastRefusal = outcome.refusal();
+              if (lastRefusal != null) {
+                refusals.merge(lastRefusal.check(), 1L, Long::sum);
+              }
               awaitRevision(outcome.newest(), this::run, () -> fail(lagging()));
             } else {
               open.remove(this);
@@ -491,13 +507,15 @@ public final class Forwarder implements AutoCloseable {
     }
   }
 
-  private static UnavailableException contended(int tries) {
+  private static UnavailableException contended(int tries, @Nullable WriteRefusal last) {
     return new UnavailableException(
         "the change could not be committed within "
             + RequestContext.TIMEOUT.toSeconds()
             + " s, because it conflicted with concurrent changes in all "
             + tries
-            + " attempts; try again, or send the request to the leader");
+            + " attempts"
+            + (last == null ? "" : "; " + last.ofLastAttempt())
+            + "; try again, or send the request to the leader");
   }
 
   private static UnavailableException lagging() {

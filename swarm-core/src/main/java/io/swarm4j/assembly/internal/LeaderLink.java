@@ -79,6 +79,12 @@ public interface LeaderLink {
    *
    * @param committed the revision that contains the write, or null if the write was rejected
    * @param newest the revision that the follower must reach before it runs the request again
+   * @param refusal why the write was rejected. It is null if the write was committed, or if the
+   *     leader runs version 0.5.0 or earlier
    */
-  record Outcome(@Nullable Long committed, long newest) {}
+  record Outcome(@Nullable Long committed, long newest, @Nullable WriteRefusal refusal) {
+    public Outcome(@Nullable Long committed, long newest) {
+      this(committed, newest, null);
+    }
+  }
 }

@@ -98,16 +98,13 @@ public record Premise(Key key, long version) {
     }
   }
 
-  /**
-   * Returns whether all data that a transaction has read is unchanged in {@code state}. Each
-   * premise describes one read and the version that it saw.
-   */
-  public static boolean hold(Iterable<Premise> premises, State state) {
+  /** Returns the first read whose data has changed in {@code state}, or null if there is none. */
+  public static @Nullable Premise firstChanged(Iterable<Premise> premises, State state) {
     for (Premise premise : premises) {
       if (premise.key.asIn(state).version != premise.version) {
-        return false;
+        return premise;
       }
     }
-    return true;
+    return null;
   }
 }

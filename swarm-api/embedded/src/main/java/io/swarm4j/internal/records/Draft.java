@@ -230,7 +230,7 @@ final class Draft {
    *     changed
    */
   @Nullable List<Premise> applyTo(Transaction tx, ImagePins pins) {
-    if (!Premise.hold(reads.values(), tx)) {
+    if (firstChangedRead(tx) != null) {
       return null;
     }
     List<Premise> premises = new ArrayList<>(reads.values());
@@ -242,6 +242,11 @@ final class Draft {
     Ids ids = new Ids(Chance.seeded(seed));
     steps.forEach(step -> step.run(tx, ids, pins));
     return premises;
+  }
+
+  /** Returns the first read of the user's function that has changed, or null if there is none. */
+  @Nullable Premise firstChangedRead(Transaction tx) {
+    return Premise.firstChanged(reads.values(), tx);
   }
 
   /**

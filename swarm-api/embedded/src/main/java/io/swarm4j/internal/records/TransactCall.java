@@ -4,6 +4,7 @@ import io.swarm4j.SwarmTransaction;
 import io.swarm4j.assembly.internal.Premise;
 import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.assembly.internal.RetryGuard;
+import io.swarm4j.assembly.internal.WriteRefusal;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.api.ControllerGuard;
@@ -50,6 +51,7 @@ public final class TransactCall {
   private final RequestContext context;
   private final CompletableFuture<Long> result = new CompletableFuture<>();
   private volatile @Nullable Throwable thrown;
+  private volatile @Nullable Premise changedRead;
   private int conflicts;
   private boolean passedBarrier;
 
@@ -291,6 +293,7 @@ public final class TransactCall {
     guard.requireNotCommitted(tx);
     List<Premise> premises = draft.applyTo(tx, pins);
     if (premises == null) {
+      changedRead = draft.firstChangedRead(tx);
       return new Outcome(0, List.of());
     }
     tx.put(StoredRecord.of(user.scope(), kind, requestId, fingerprint));
@@ -313,12 +316,15 @@ public final class TransactCall {
   }
 
   private UnavailableException contended() {
+    Premise changed = changedRead;
     return new UnavailableException(
         "the data that transaction "
             + requestId
             + " reads was modified before every commit attempt, for a total of "
             + RequestContext.TIMEOUT.toSeconds()
-            + " s; nothing was changed. Read fewer objects, or try again");
+            + " s"
+            + (changed == null ? "" : "; " + WriteRefusal.of(changed).ofLastAttempt())
+            + "; nothing was changed. Read fewer objects, or try again");
   }
 
   private void offLoop(Runnable next) {

@@ -17,6 +17,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.node.internal.forwarding.LeaderStreams;
 import io.swarm4j.node.internal.rpc.AuditCalls;
 import io.swarm4j.store.State;
+import io.swarm4j.store.StoreCounts;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import java.time.Duration;
@@ -104,6 +105,12 @@ record ManagerBackend(
   @Override
   public CompletionStage<List<Diagnosis>> tryPeers() {
     return peers.run();
+  }
+
+  @Override
+  public StoreCounts counts() {
+    StoreCounts own = manager().store().counts();
+    return new StoreCounts(own.commits(), own.commitTime(), own.elections(), forwarder.refusals());
   }
 
   @Override

@@ -110,7 +110,8 @@ public record ManagerRpcService(
         .decided()
         .thenCompose(
             now -> chain.forwarded(write, assembly.request(write), manager.control()::submit))
-        .thenApply(outcome -> new WriteOutcome(outcome.committed(), outcome.newest()));
+        .thenApply(
+            outcome -> new WriteOutcome(outcome.committed(), outcome.newest(), outcome.refusal()));
   }
 
   @Override

@@ -32,7 +32,8 @@ public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
     call.whenComplete(
         (outcome, failure) -> {
           if (failure == null) {
-            answer.complete(new LeaderLink.Outcome(outcome.committed(), outcome.newest()));
+            answer.complete(
+                new LeaderLink.Outcome(outcome.committed(), outcome.newest(), outcome.refusal()));
           } else {
             answer.completeExceptionally(Failures.cause(failure));
           }

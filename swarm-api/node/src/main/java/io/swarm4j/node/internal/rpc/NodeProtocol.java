@@ -6,6 +6,7 @@ import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.assembly.internal.Premise;
 import io.swarm4j.assembly.internal.ValidatedRead;
+import io.swarm4j.assembly.internal.WriteRefusal;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.formation.internal.Standing;
 import io.swarm4j.internal.Guests;
@@ -366,8 +367,11 @@ public final class NodeProtocol {
    * @param committed the revision in which the changes were committed, or null if they were
    *     rejected because the follower had computed them from outdated state
    * @param newest the revision that the follower must reach before it runs the API request again
+   * @param refusal why the changes were rejected. An earlier version sends no reason, and ignores
+   *     it
    */
-  public record WriteOutcome(@Nullable Long committed, long newest) {}
+  public record WriteOutcome(
+      @Nullable Long committed, long newest, @SinceLevel(6) @Nullable WriteRefusal refusal) {}
 
   /**
    * A message that a follower sends to a task through the leader. The first message with a new
