@@ -95,7 +95,7 @@ class ReleasedDataTest {
                         LIMIT))
             .as("both nodes are ready")
             .isTrue();
-        assertHasEverything(manager);
+        assertHasEverything(manager, true);
       }
     }
   }
@@ -108,7 +108,7 @@ class ReleasedDataTest {
       assertThat(manager.isLocked()).isTrue();
       manager.unlock(released.property("unlockKey"));
       assertThat(manager.unlockKey()).contains(released.property("unlockKey"));
-      assertHasEverything(manager);
+      assertHasEverything(manager, false);
     }
   }
 
@@ -118,7 +118,7 @@ class ReleasedDataTest {
     Files.copy(released.open("backup"), backup);
     try (SwarmNode manager =
         node(directory.resolve("m1"), "m1").restore(backup, released.property("backupKey"))) {
-      assertHasEverything(manager);
+      assertHasEverything(manager, false);
     }
   }
 
@@ -142,7 +142,7 @@ class ReleasedDataTest {
     Files.writeString(file, Released.editableText(file).replaceAll(line, with));
   }
 
-  private void assertHasEverything(SwarmNode manager) throws IOException {
+  private void assertHasEverything(SwarmNode manager, boolean workerRuns) throws IOException {
     Swarm swarm = manager.swarm();
     assertThat(swarm.await(ReleasedDataTest::isRead, LIMIT)).as("the log is read").isTrue();
     assertThat(swarm.view().cluster().featureLevel()).isEqualTo(released.featureLevel());
@@ -162,6 +162,10 @@ class ReleasedDataTest {
         swarm.nodes().list().stream().collect(Collectors.toMap(Node::hostname, node -> node));
     assertThat(nodes).containsOnlyKeys("m1", "w1");
     assertThat(nodes.get("w1").spec().labels()).isEqualTo(Map.of("zone", "a"));
+    if (!workerRuns) {
+      // Saves the half minute after which the manager would give up the absent worker's tasks.
+      swarm.nodes().remove("w1", true);
+    }
     assertRuns(swarm, web);
     assertThat(manager.joinToken(NodeRole.WORKER)).startsWith("SWMTKN-1-");
   }
