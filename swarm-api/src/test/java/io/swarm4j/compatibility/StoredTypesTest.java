@@ -14,6 +14,8 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -27,6 +29,15 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class StoredTypesTest {
   private static final String TODAY = "stored-types.txt";
+
+  /**
+   * The components that were added since the latest release without a feature level, each with the
+   * reason why a node of that release does no harm by ignoring it.
+   */
+  private static final Map<String, String> IGNORABLE =
+      Map.of(
+          "ToNode.HeartbeatHeard.supersededImages",
+          "an older node keeps these images, as it did before");
 
   private final Schema code = SchemaReader.read(roots());
 
@@ -79,6 +90,27 @@ class StoredTypesTest {
         "Stored or sent types have changed, in a way that old and new versions can both read. Write"
             + " that down, and commit it with the change:%ncp %s %s",
         derived, Path.of("src/test/resources/io/swarm4j/compatibility", TODAY).toAbsolutePath());
+  }
+
+  @Test
+  void newComponentHasAFeatureLevelOrMayBeIgnoredByOlderNodes() throws IOException {
+    Schema released = Schema.parse(Released.LATEST.text(TODAY));
+    List<String> unmarked = new ArrayList<>();
+    for (Map.Entry<String, Schema.Shape> type : code.types().entrySet()) {
+      Schema.Shape before = released.types().get(type.getKey());
+      List<Schema.Part> parts = type.getValue().parts();
+      if (before != null && before.kind() == Schema.Kind.RECORD) {
+        for (Schema.Part added : parts.subList(before.parts().size(), parts.size())) {
+          if (added.since() <= Released.LATEST.featureLevel()) {
+            unmarked.add(type.getKey() + "." + added.name());
+          }
+        }
+      }
+    }
+
+    assertThat(unmarked)
+        .as("mark these components @SinceLevel, or say in IGNORABLE why older nodes may skip them")
+        .containsExactlyInAnyOrderElementsOf(IGNORABLE.keySet());
   }
 
   private static Schema written(String name) throws IOException {

@@ -51,6 +51,7 @@ final class UnsupportedSettings {
         check = Check.of("task.container");
       }
     }
+    warnOfIgnoredNames(task, spec, program);
     for (Mount mount : spec.mounts()) {
       unless(
           check,
@@ -64,6 +65,22 @@ final class UnsupportedSettings {
                   + " the host's file system");
     }
     check.orThrow();
+  }
+
+  /** Warns instead of refusing the task, because earlier versions have run such tasks. */
+  private static void warnOfIgnoredNames(TaskContext task, ContainerSpec spec, boolean program) {
+    if (spec.dns() != null) {
+      LOG.warn(
+          "task={} runs as a process, so its DNS settings are ignored; run it as a container if it"
+              + " needs them",
+          task.name());
+    }
+    if (!program && !spec.hostAddresses().isEmpty()) {
+      LOG.warn(
+          "task={} runs as a host process, so its extra hosts are ignored; run it as a program or a"
+              + " container if it needs them",
+          task.name());
+    }
   }
 
   private static boolean isSupportedForProgram(Mount mount) {

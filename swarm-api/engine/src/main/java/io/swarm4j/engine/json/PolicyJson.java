@@ -46,8 +46,11 @@ final class PolicyJson {
 
   static UpdatePolicy update(Fields fields, @Nullable UpdatePolicy present) {
     UpdatePolicyBuilder policy = UpdatePolicy.builder();
-    if (present != null && present.progressDeadline() != null) {
-      policy.progressDeadline(present.progressDeadline());
+    if (present != null) {
+      policy.whilePaused(present.whilePaused());
+      if (present.progressDeadline() != null) {
+        policy.progressDeadline(present.progressDeadline());
+      }
     }
     Duration delay = fields.nanos("Delay");
     Duration monitor = fields.nanos("Monitor");

@@ -1,0 +1,194 @@
+package io.swarm4j.fields;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.json.ServiceSpecJson;
+import io.swarm4j.fields.Components.Place;
+import io.swarm4j.model.Config;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Privileges;
+import io.swarm4j.model.ResourceRequirements;
+import io.swarm4j.model.Secret;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.store.StoreTransaction;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.Ids;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Checks that no component of a service's spec is forgotten by the Engine API, the compose reader
+ * or a runtime. A component that does not belong in one of these places needs a reason in {@code
+ * exceptions.tsv}.
+ */
+class SpecFieldsTest {
+  private static final Set<String> ALL = Components.below(ServiceSpec.class).keySet();
+  private static final List<ServiceSpec> SAMPLES = SampleSpecs.all();
+  private static final JavaClasses CODE =
+      new ClassFileImporter()
+          .withImportOption(
+              location -> !location.contains("/test-classes/") && !location.contains("-tests.jar"))
+          .importPackages(
+              "io.swarm4j.model", "io.swarm4j.agent", "io.swarm4j.docker", "io.swarm4j.process");
+
+  @Test
+  void everyComponentHasASampleValue() throws IOException {
+    assertHandledOrExcepted(
+        "sample",
+        ALL,
+        SampleSpecs.keysSetIn(SAMPLES),
+        "give these components a value in SampleSpecs");
+  }
+
+  @Test
+  void everyComponentHasAComposeKey() throws IOException {
+    assertHandledOrExcepted(
+        "compose",
+        ALL,
+        SampleSpecs.keysSetIn(SampleSpecs.COMPOSE.services()),
+        "read these components in io.swarm4j.compose, and use their keys in full.yml");
+  }
+
+  @Test
+  void everyComponentSurvivesTheEngineApi() throws IOException {
+    assertHandledOrExcepted(
+        "engine-api",
+        SampleSpecs.keysSetIn(SAMPLES),
+        surviving(false),
+        "read and write these components in io.swarm4j.engine.json");
+  }
+
+  @Test
+  void updateThroughTheEngineApiKeepsEveryComponent() throws IOException {
+    assertHandledOrExcepted(
+        "engine-api-update",
+        SampleSpecs.keysSetIn(SAMPLES),
+        surviving(true),
+        "take these components from the present spec in io.swarm4j.engine.json");
+  }
+
+  /**
+   * Returns the components of which a non-default value comes back from Docker's JSON. A component
+   * that holds further records counts if it is still set.
+   */
+  private static Set<String> surviving(boolean asUpdate) {
+    View state = stateWithReferencedObjects();
+    Set<String> keys = new TreeSet<>();
+    for (ServiceSpec sent : SAMPLES) {
+      byte[] json = Json.bytes(ServiceSpecJson.write(sent, false, state));
+      List<Place> received =
+          Components.in(ServiceSpecJson.read(Json.read(json), asUpdate ? sent : null, state))
+              .stream()
+              .filter(Place::isSet)
+              .toList();
+      for (Place place : Components.in(sent)) {
+        boolean holdsRecords = !Components.below(place.component().getGenericType()).isEmpty();
+        if (received.stream()
+            .filter(back -> back.key().equals(place.key()))
+            .anyMatch(back -> holdsRecords || back.value().equals(place.value()))) {
+          keys.add(place.key());
+        }
+      }
+    }
+    return keys;
+  }
+
+  private static View stateWithReferencedObjects() {
+    StoreTransaction tx = new StoreTransaction(View.EMPTY, Instant.EPOCH, Integer.MAX_VALUE);
+    Ids ids = new Ids(Chance.seeded(1));
+    SampleSpecs.COMPOSE.networks().forEach(spec -> tx.put(Network.create(ids.network(), spec)));
+    SampleSpecs.COMPOSE
+        .secrets()
+        .forEach(spec -> tx.put(new Secret(ids.secret(), Meta.NEW, spec, 1)));
+    SampleSpecs.COMPOSE
+        .configs()
+        .forEach(spec -> tx.put(new Config(ids.config(), Meta.NEW, spec, 1)));
+    return tx.result();
+  }
+
+  /** A runtime must read a setting either to apply it or to refuse the task. */
+  @ParameterizedTest
+  @ValueSource(strings = {"docker", "process", "agent.jvm"})
+  void runtimeReadsEverySettingOfAContainer(String runtime) throws IOException {
+    Set<String> settings = new TreeSet<>();
+    for (Class<?> type : List.of(ContainerSpec.class, ResourceRequirements.class)) {
+      Stream.of(type.getRecordComponents()).map(Components::key).forEach(settings::add);
+    }
+    Set<String> read = new HashSet<>();
+    for (JavaClass type : CODE.getPackage("io.swarm4j." + runtime).getClassesInPackageTree()) {
+      type.getCodeUnits().forEach(code -> collectReads(code, read, new HashSet<>()));
+    }
+    if (runtime.equals("docker")) {
+      // The other runtimes refuse or ignore these records as a whole.
+      for (Class<?> type : List.of(Privileges.class, Mount.class, ContainerSpec.DnsConfig.class)) {
+        settings.addAll(Components.below(type).keySet());
+      }
+    }
+
+    assertHandledOrExcepted(
+        runtime,
+        settings,
+        read,
+        "apply these settings in io.swarm4j." + runtime + ", or refuse them");
+  }
+
+  /** Collects the components that the code reads, also through the model's convenience methods. */
+  private static void collectReads(JavaCodeUnit code, Set<String> read, Set<JavaCodeUnit> seen) {
+    if (!seen.add(code)) {
+      return;
+    }
+    for (JavaAccess<?> access : code.getAccessesFromSelf()) {
+      JavaClass owner = access.getTargetOwner();
+      String name = access.getName();
+      boolean copies = name.startsWith("with") || owner.getName().contains("Builder");
+      if (owner.getPackageName().equals("io.swarm4j.model") && !copies) {
+        read.add(owner.getSimpleName() + "." + name);
+        access
+            .getTarget()
+            .resolveMember()
+            .filter(JavaMethod.class::isInstance)
+            .ifPresent(method -> collectReads((JavaMethod) method, read, seen));
+      }
+    }
+  }
+
+  private static void assertHandledOrExcepted(
+      String place, Set<String> required, Set<String> handled, String remedy) throws IOException {
+    Set<String> unhandled = new TreeSet<>(required);
+    unhandled.removeAll(handled);
+    assertThat(unhandled)
+        .as("%s; or give a reason for the place '%s' in exceptions.tsv", remedy, place)
+        .containsExactlyInAnyOrderElementsOf(exceptions(place));
+  }
+
+  private static List<String> exceptions(String place) throws IOException {
+    return Files.readAllLines(Path.of("src/test/resources/io/swarm4j/fields/exceptions.tsv"))
+        .stream()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .map(line -> line.split("\t"))
+        .filter(columns -> List.of(columns[0].split(" ")).contains(place) && !columns[2].isBlank())
+        .flatMap(columns -> Stream.of(columns[1].split(" ")))
+        .toList();
+  }
+}
