@@ -5,6 +5,7 @@ import io.swarm4j.event.AuditTrail;
 import io.swarm4j.formation.internal.Formation;
 import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.formation.internal.MemberReplacement;
+import io.swarm4j.formation.internal.Resizing;
 import io.swarm4j.formation.internal.Standing;
 import io.swarm4j.formation.internal.Standing.Activity;
 import io.swarm4j.formation.internal.Standing.Phase;
@@ -21,6 +22,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.Bootstrap;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
+import io.swarm4j.node.internal.NodeLifecycle.State;
 import io.swarm4j.node.internal.config.AddressSelection;
 import io.swarm4j.node.internal.config.Advertised;
 import io.swarm4j.node.internal.config.HostPort;
@@ -29,6 +31,7 @@ import io.swarm4j.node.internal.config.NodeDirectory.Memory;
 import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.formation.DeferredBackend;
 import io.swarm4j.node.internal.formation.FormationFile;
+import io.swarm4j.node.internal.formation.LastingProblems;
 import io.swarm4j.node.internal.formation.MemberLists;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
@@ -49,6 +52,8 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Failures;
 import java.security.KeyPair;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -82,6 +87,8 @@ import org.slf4j.event.Level;
 final class ClusterMember implements Formation.Member, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmNode.class);
 
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
   private final Closeables resources = new Closeables();
   private final long instance = Chance.secure().nextLong();
   private final AtomicBoolean started = new AtomicBoolean();
@@ -106,7 +113,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private final FormationFile file;
   private final NodeCredentials temporaryCredentials;
   private final GrpcEventLoops connections;
+  private final Loop loop;
   private final BlockingWork work;
+  private final LastingProblems lasting = new LastingProblems(); // Confined to the loop.
   private final MeetClient client;
   private final MeetService service;
   private final Formation formation;
@@ -120,10 +129,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private volatile boolean closing;
 
   /**
-   * A temporary server that answers the other cluster members on this node's port until this node's
-   * manager starts. The field is null while the temporary server is not running.
+   * A temporary server that answers the other cluster members on this node's port while this node
+   * runs no manager. The field is null while the temporary server is not running.
    */
-  private @Nullable NodeServer formationServer;
+  private volatile @Nullable NodeServer formationServer;
 
   /**
    * Creates the member, which does nothing until {@link #start} is called.
@@ -166,7 +175,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     String name = "swarm-" + settings.hostname() + "-cluster";
     try {
       connections = resources.own(new GrpcEventLoops(name + "-net", time));
-      Loop loop = resources.own(time.newLoop(name));
+      loop = resources.own(time.newLoop(name));
       work = resources.own(new BlockingWork(time, name + "-work", loop));
       client = resources.own(new MeetClient(secret, temporaryCredentials, connections));
       service = new MeetService(secret, time, this::reply);
@@ -235,7 +244,57 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private void startFormation() {
     if (!started.getAndSet(true)) {
       formation.start();
+      loop.execute(this::check);
     }
+  }
+
+  /** Periodically logs lasting problems, and keeps a member that was demoted reachable. */
+  private void check() {
+    if (closing) {
+      return;
+    }
+    loop.schedule(CHECK_INTERVAL, this::check);
+    if (node.status().state() == State.WORKER && formationServer == null) {
+      // Ignores a failure, because the next check tries again.
+      var unused = step(this::listenAsWorker);
+    }
+    // This call also lets the node notice that it has become ready.
+    List<String> problems = new ArrayList<>(troublesOfNode.get());
+    if (member() == null) {
+      problems.clear(); // Formation logs why a member has not started.
+    }
+    problems.addAll(warnings());
+    lasting.update(problems, loop.nanoTime()).forEach(this::warn);
+  }
+
+  /** A promotion changes the state before it frees the port under the same monitor. */
+  private synchronized void listenAsWorker() {
+    if (node.status().state() == State.WORKER) {
+      listen();
+    }
+  }
+
+  /**
+   * Returns the view of this member's manager on the cluster's size, or null if it has no state.
+   */
+  private @Nullable Resizing resizing() {
+    ManagerPart part = manager();
+    return part == null || phase != Phase.FORMED ? null : new Resizing(part.view(), members);
+  }
+
+  /** Returns the reasons why a working cluster is more fragile than it is configured to be. */
+  List<String> warnings() {
+    Resizing resizing = resizing();
+    return resizing == null || activity() == Activity.LEADERLESS ? List.of() : resizing.warnings();
+  }
+
+  /** Checks whether a rolling update may stop the next member, given that this node takes part. */
+  boolean allowsNextRestart() {
+    Resizing resizing = resizing();
+    NodeIdentity own = identity;
+    return (resizing == null || own == null)
+        ? formation.isAcceptedByLeader()
+        : !resizing.isShrinking(own.node());
   }
 
   /**
@@ -246,7 +305,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     // Checks that the node belongs to the configured cluster. This must happen before the node
     // answers any request.
     identity = checked(fresh.identity());
-    fresh.shareWith(service, host.options().audit());
+    fresh.shareWith(service, host.options().audit(), this::stopListening);
   }
 
   private void resumeNode() {
@@ -295,7 +354,12 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   List<String> troubles() {
-    return formation.troubles();
+    List<String> found = new ArrayList<>(formation.troubles());
+    Resizing resizing = resizing();
+    if (resizing != null && activity() == Activity.LEADERLESS) {
+      resizing.shrunkBelowMajority().ifPresent(found::add);
+    }
+    return found;
   }
 
   UnavailableException notReadyError() {
@@ -510,7 +574,6 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     ManagerPart part = manager();
     if (part != null
         && MemberReplacement.surplus(part.view(), members, settings.time().now()) != null) {
-      // Demotes a manager that is down, because the cluster has one manager more than configured.
       // The result is ignored, because this method is called again if the attempt fails.
       var unused =
           part.manager().control().submit(tx -> MemberReplacement.releaseSurplus(tx, members));
@@ -564,11 +627,12 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     ManagerPart part = own.activity() == Activity.LEADING ? manager() : null;
     Claim claim = greeting.claim();
     if (claim != null) {
-      if (part == null || !caller.members().equals(members)) {
+      if (part == null || !caller.members().isSameCluster(members)) {
         throw new UnavailableException(
             "the contacted member is not the leader of the cluster " + caller.members());
       }
-      return part.joins().admit(members, claim).thenApply(admission -> new Reply(own, admission));
+      MemberList list = new Resizing(part.view(), members).listFor(caller.members());
+      return part.joins().admit(list, claim).thenApply(admission -> new Reply(own, admission));
     }
     NodeId asker = greeting.node();
     if (part == null

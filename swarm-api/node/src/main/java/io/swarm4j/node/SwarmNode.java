@@ -79,6 +79,9 @@ public final class SwarmNode implements AutoCloseable {
   /** Forms the cluster if the node has a list of members. It is set once, while the node starts. */
   private volatile @Nullable ClusterMember clusterMember;
 
+  /** Whether the node has been ready at some time since its start. */
+  private volatile boolean wasReady;
+
   SwarmNode(NodeSettings settings, NodeDirectory directory, List<String> seeds) {
     this.configuredSettings = settings;
     this.directory = directory;
@@ -307,6 +310,7 @@ public final class SwarmNode implements AutoCloseable {
   public void leave(boolean force) {
     requireUnconfigured();
     operations.leave(force);
+    wasReady = false;
   }
 
   private MemberNode requireMember() {
@@ -603,7 +607,7 @@ public final class SwarmNode implements AutoCloseable {
 
   /**
    * Returns the problems that prevent this node from taking part in a swarm, such as a missing
-   * leader. This method is suitable for health checks.
+   * leader. This method is suitable for alerts. Use {@link #isReady} for a readiness probe.
    *
    * @return a description of each problem, or an empty list if the node is healthy
    * @since 0.2.0
@@ -627,8 +631,53 @@ public final class SwarmNode implements AutoCloseable {
       if (part != null) {
         part.clockTrouble().ifPresent(found::add);
       }
+      noteReadiness(present);
     }
     return found;
+  }
+
+  /**
+   * Returns whether a rolling update may go on and requests may be sent to this process. Use this
+   * method for the readiness probe of Kubernetes or of a load balancer.
+   *
+   * <p>A node becomes ready when it first takes part in its swarm after its start. A manager must
+   * vote by then, and a cluster that shrinks must have removed its absent voters. The node then
+   * stays ready until it is closed, even if a worker fails or the swarm loses its majority. Such
+   * trouble affects all members alike, so it would take the whole application offline. This method
+   * does not block. See {@code docs/kubernetes.md} in the manual.
+   *
+   * @return true if this node is ready
+   * @since 0.6.0
+   */
+  public boolean isReady() {
+    Status<MemberNode> status = operations.status();
+    MemberNode present = status.member();
+    if (present != null && status.isUsable()) {
+      noteReadiness(present);
+    }
+    return wasReady && !status.state().isClosingOrClosed();
+  }
+
+  private void noteReadiness(MemberNode present) {
+    ClusterMember cluster = clusterMember;
+    if (!wasReady
+        && present.troubles().isEmpty()
+        && (cluster == null || cluster.allowsNextRestart())) {
+      wasReady = true;
+    }
+  }
+
+  /**
+   * Returns the problems of a cluster that still works, such as too few live voters to survive the
+   * restart of a member. The node also logs a warning that lasts for ten seconds.
+   *
+   * @return a description of each problem, or an empty list if there is none or this node has no
+   *     configured list of members
+   * @since 0.6.0
+   */
+  public List<String> warnings() {
+    ClusterMember cluster = clusterMember;
+    return cluster == null ? List.of() : cluster.warnings();
   }
 
   /**

@@ -8,6 +8,7 @@ import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.formation.internal.MemberList;
+import io.swarm4j.formation.internal.Resizing;
 import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.ProgramImages;
@@ -665,7 +666,7 @@ public final class SwarmNodeBuilder {
         new NodeAddresses(
             listening, advertise == null ? null : HostPort.parse(advertise, 0), dataAddress),
         factory,
-        FailoverSettings.announce(engineLabels, failover()),
+        Resizing.announce(FailoverSettings.announce(engineLabels, failover()), members),
         FailoverSettings.apply(cluster, failover()),
         placement,
         publishOnLocalhost,

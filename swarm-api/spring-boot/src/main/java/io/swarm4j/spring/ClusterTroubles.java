@@ -3,8 +3,8 @@ package io.swarm4j.spring;
 import java.util.List;
 
 /**
- * Supplies the problems of the application's cluster member to the health indicators. They cannot
- * refer to {@code SwarmNode} directly, because its artifact is optional.
+ * Supplies the problems and the readiness of the application's cluster member to the health
+ * indicators. They cannot refer to {@code SwarmNode} directly, because its artifact is optional.
  */
 @FunctionalInterface
 interface ClusterTroubles {
@@ -15,4 +15,12 @@ interface ClusterTroubles {
   ClusterTroubles NONE = List::of;
 
   List<String> now();
+
+  default List<String> warnings() {
+    return List.of();
+  }
+
+  default boolean isReady() {
+    return true;
+  }
 }

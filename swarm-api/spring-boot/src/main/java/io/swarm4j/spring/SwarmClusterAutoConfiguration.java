@@ -12,6 +12,7 @@ import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.time.AdjustableTime;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -231,6 +232,21 @@ class SwarmClusterAutoConfiguration {
 
   @Bean
   ClusterTroubles swarmClusterTroubles(SwarmNode node) {
-    return node::troubles;
+    return new ClusterTroubles() {
+      @Override
+      public List<String> now() {
+        return node.troubles();
+      }
+
+      @Override
+      public List<String> warnings() {
+        return node.warnings();
+      }
+
+      @Override
+      public boolean isReady() {
+        return node.isReady();
+      }
+    };
   }
 }

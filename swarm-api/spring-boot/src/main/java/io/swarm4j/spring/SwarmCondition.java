@@ -22,17 +22,27 @@ import org.jspecify.annotations.Nullable;
  */
 record SwarmCondition(boolean up, Map<String, Object> details) {
 
+  /** Determines whether the application's cluster member is ready, without reading the state. */
+  static SwarmCondition readiness(ClusterTroubles member) {
+    return member.isReady()
+        ? new SwarmCondition(true, Map.of())
+        : new SwarmCondition(false, Map.of("cluster", member.now()));
+  }
+
   /**
-   * Determines the health of a swarm. If {@code troubles} is not empty, the swarm is reported as
-   * down without reading its state.
-   *
-   * @param troubles the problems that the local node reports about forming the cluster
+   * Determines the health of a swarm. If the member has troubles, the swarm is reported as down
+   * without reading its state.
    */
-  static SwarmCondition of(Swarm swarm, List<String> troubles) {
+  static SwarmCondition of(Swarm swarm, ClusterTroubles member) {
+    List<String> troubles = member.now();
     if (!troubles.isEmpty()) {
       return new SwarmCondition(false, Map.of("cluster", troubles));
     }
     Map<String, Object> details = new LinkedHashMap<>();
+    List<String> warnings = member.warnings();
+    if (!warnings.isEmpty()) {
+      details.put("cluster", warnings);
+    }
     Map<String, ServiceHealth> healths = new HashMap<>();
     boolean up = true;
     try {

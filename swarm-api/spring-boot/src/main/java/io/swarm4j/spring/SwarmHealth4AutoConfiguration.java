@@ -10,10 +10,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Fallback;
 
 /**
- * Adds a health indicator for the swarm to a Spring Boot 4 application. Set {@code
- * management.health.swarm.enabled} to false to disable the indicator.
+ * Adds indicators for the health and the readiness of the swarm to a Spring Boot 4 application. Set
+ * {@code management.health.swarm.enabled} to false to disable both.
  *
  * @since 0.2.0
  */
@@ -38,10 +39,22 @@ public class SwarmHealth4AutoConfiguration {
   @Bean
   @ConditionalOnMissingBean(name = "swarmHealthIndicator")
   public HealthIndicator swarmHealthIndicator(Swarm swarm) {
-    return () -> {
-      SwarmCondition condition = SwarmCondition.of(swarm, troubles.now());
-      Health.Builder health = condition.up() ? Health.up() : Health.down();
-      return health.withDetails(condition.details()).build();
-    };
+    return () -> health(SwarmCondition.of(swarm, troubles));
+  }
+
+  /**
+   * Creates the indicator {@code swarmReadiness}, which is meant for the health group {@code
+   * readiness}. It is down until the cluster member first takes part in its cluster, and then stays
+   * up. Without a cluster, it is always up.
+   */
+  @Bean
+  @Fallback // Injection by type keeps finding the health indicator.
+  @ConditionalOnMissingBean(name = "swarmReadinessHealthIndicator")
+  HealthIndicator swarmReadinessHealthIndicator() {
+    return () -> health(SwarmCondition.readiness(troubles));
+  }
+
+  private static Health health(SwarmCondition condition) {
+    return (condition.up() ? Health.up() : Health.down()).withDetails(condition.details()).build();
   }
 }

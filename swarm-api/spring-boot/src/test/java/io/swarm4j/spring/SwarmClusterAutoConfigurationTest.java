@@ -83,6 +83,9 @@ class SwarmClusterAutoConfigurationTest {
       assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
       assertThat(health.health().getDetails().toString())
           .contains("waits for", members.get(1), members.get(2));
+      HealthIndicator readiness =
+          first.getBean("swarmReadinessHealthIndicator", HealthIndicator.class);
+      assertThat(readiness.health().getStatus()).isEqualTo(Status.DOWN);
       assertThat(first.getBean(ClusterProperties.class).toString()).doesNotContain(SECRET);
 
       try (var second = member(members, 1);
@@ -99,7 +102,17 @@ class SwarmClusterAutoConfigurationTest {
         Node running = swarm.view().node(swarm.services().tasks("work").get(0).nodeId());
         assertThat(running.description().engineLabels()).containsEntry("tier", "app");
         assertThat(swarm.view().cluster().spec().failover()).hasSeconds(20);
+
+        swarm
+            .services()
+            .create(ServiceSpec.of("broken", "worker").withConstraint("node.hostname==none"));
+        TestCluster.await(() -> health.health().getStatus().equals(Status.DOWN), health::health);
+        assertThat(readiness.health().getStatus()).isEqualTo(Status.UP);
       }
+
+      SwarmNode alone = first.getBean(SwarmNode.class);
+      TestCluster.await(() -> !alone.troubles().isEmpty(), alone::troubles);
+      assertThat(readiness.health().getStatus()).as("without a majority").isEqualTo(Status.UP);
     }
   }
 

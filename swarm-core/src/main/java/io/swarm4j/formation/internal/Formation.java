@@ -140,7 +140,7 @@ public final class Formation {
     CompletionStage<?> discard(String why);
 
     /**
-     * Demotes a manager that is down if the swarm has one manager more than configured, by calling
+     * Removes a member that is down if the swarm has more members than configured, by calling
      * {@link MemberReplacement#releaseSurplus}. This is called only on the leader.
      */
     default void releaseSurplus() {}
@@ -246,6 +246,16 @@ public final class Formation {
     return found;
   }
 
+  /**
+   * Checks whether the leader has answered that the local member still belongs to its swarm. May be
+   * called from any thread.
+   */
+  public boolean isAcceptedByLeader() {
+    Survey survey = survey(member.standing(), lastResponses);
+    return !survey.isReplaced()
+        && survey.answers().values().stream().anyMatch(each -> each.activity() == Activity.LEADING);
+  }
+
   private static boolean isSettled(Standing own) {
     return own.phase() == Phase.FORMED && own.isLed();
   }
@@ -258,7 +268,7 @@ public final class Formation {
 
   private void tick() {
     Standing own = member.standing();
-    if (own.members().dns() && own.phase() == Phase.FORMED && own.activity() == Activity.LEADING) {
+    if (own.phase() == Phase.FORMED && own.activity() == Activity.LEADING) {
       member.releaseSurplus();
     }
     if (!resolving && !acting && !backingOff && (pollRequested || !isSettled(own))) {

@@ -10,6 +10,10 @@ import java.util.List;
  * @param dns whether the only entry is a DNS name that resolves to all members
  */
 public record MemberList(List<String> entries, int size, boolean dns) {
+  /** Ends a message about a DNS name that does not list the local member. */
+  public static final String PUBLISH_HINT =
+      "; on Kubernetes, check that the headless Service has publishNotReadyAddresses: true, and"
+          + " that its selector matches the pods";
 
   public MemberList {
     entries = entries.stream().sorted().toList();
@@ -23,6 +27,14 @@ public record MemberList(List<String> entries, int size, boolean dns) {
   /** Creates a list of {@code size} members whose addresses are resolved from a DNS name. */
   public static MemberList named(String name, int size) {
     return new MemberList(List.of(name), size, true);
+  }
+
+  /**
+   * Checks whether another list describes the same cluster. Behind the same DNS name, the number of
+   * members may differ, as it does while the cluster is resized.
+   */
+  public boolean isSameCluster(MemberList other) {
+    return dns == other.dns && entries.equals(other.entries);
   }
 
   public int majority() {

@@ -131,14 +131,15 @@ public final class MemberReplacement {
   }
 
   /**
-   * Returns a manager that should be demoted because the cluster has one manager more than
-   * configured. Only a manager that is down qualifies, and only in a cluster that is configured
-   * with a DNS name. Returns null if there is no such manager.
+   * Returns a member that is down and should be removed, because the cluster has more members than
+   * configured. That is the case after a rolling deployment has added an extra manager behind a DNS
+   * name, and after a {@link Resizing}. Returns null if there is no such member.
    */
   public static @Nullable Node surplus(State state, MemberList members, Instant now) {
     List<Node> managers = state.nodes().stream().filter(MemberReplacement::holdsPlace).toList();
-    return !members.dns() || managers.size() != members.size() + 1
-        ? null
+    Resizing resizing = new Resizing(state, members);
+    return !members.dns() || managers.size() != resizing.listFor(members).size() + 1
+        ? resizing.nextToRemove(now)
         : managers.stream()
             .filter(node -> node.status().state() != NodeState.READY && isLost(node, now))
             .min(Comparator.comparing(Node::id))
@@ -146,8 +147,8 @@ public final class MemberReplacement {
   }
 
   /**
-   * Demotes a manager that is down, if the cluster has one manager more than configured. Returns
-   * whether a manager was demoted. {@link #surplus} selects the manager.
+   * Demotes the member that {@link #surplus} selects, and marks it for deletion. Returns whether
+   * there was such a member.
    */
   public static boolean releaseSurplus(Transaction tx, MemberList members) {
     Node gone = surplus(tx, members, tx.now());
@@ -157,7 +158,7 @@ public final class MemberReplacement {
     return gone != null;
   }
 
-  private static boolean isLost(Node node, Instant now) {
+  static boolean isLost(Node node, Instant now) {
     return !isReachable(node)
         && ((node.status().state() == NodeState.DOWN && hasReported(node))
             || node.status().since().plus(JOIN_TIMEOUT).isBefore(now));
@@ -184,7 +185,10 @@ public final class MemberReplacement {
                         + members.size()
                         + " members, at "
                         + managers.stream().map(MemberReplacement::address).sorted().toList()
-                        + "; this member can join as soon as one of them is down"));
+                        + "; this member can join as soon as one of them is down"
+                        + (members.dns()
+                            ? "; on Kubernetes, check that replicas equals expected"
+                            : "")));
   }
 
   /**
@@ -225,7 +229,7 @@ public final class MemberReplacement {
     return label(node) != null && !holdsPlace(node) && !hasSuccessor(node);
   }
 
-  private static boolean isListed(MemberList members, @Nullable String address) {
+  static boolean isListed(MemberList members, @Nullable String address) {
     return !members.dns() && address != null && members.entries().contains(address);
   }
 
@@ -242,7 +246,7 @@ public final class MemberReplacement {
     return node.manager() != null && node.manager().reachable();
   }
 
-  private static String address(Node node) {
+  static String address(Node node) {
     return node.manager() == null ? "" : node.manager().address();
   }
 

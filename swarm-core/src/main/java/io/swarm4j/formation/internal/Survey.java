@@ -71,7 +71,7 @@ record Survey(
                 && (!formed || isFormed(each.swarm()))
                 && (required.isEmpty() || required.equals(each.swarm()));
     long swarms = answers.values().stream().filter(leads).map(Standing::swarm).distinct().count();
-    return swarms == 1 ? first(leads.and(Standing::holdsState).and(this::hasOwnList)) : null;
+    return swarms == 1 ? first(leads.and(Standing::holdsState).and(this::hasFittingList)) : null;
   }
 
   /** Checks whether any member reports that the given swarm has finished forming. */
@@ -118,7 +118,7 @@ record Survey(
           String earlier = seen.putIfAbsent(each.instance(), address);
           if (earlier != null && !own.members().dns()) {
             found.add(earlier + " and " + address + " are the same member: list each member once");
-          } else if (!hasOwnList(each)) {
+          } else if (!hasFittingList(each)) {
             found.add(
                 address
                     + " is configured with the members "
@@ -190,12 +190,17 @@ record Survey(
               + " members: "
               + members.entries().get(0)
               + " resolves to "
-              + answers.keySet());
+              + answers.keySet()
+              + (ownAddress() == null
+                  ? MemberList.PUBLISH_HINT
+                  : "; on Kubernetes, check that replicas equals expected, and that a StatefulSet"
+                      + " has podManagementPolicy: Parallel"));
     } else if (ownAddress() == null) {
       found.add(
           "this member is at none of the addresses "
               + answers.keySet()
-              + "; add its address to the list of members, or correct its listen address");
+              + "; add its address to the list of members, or correct its listen address"
+              + (members.dns() ? MemberList.PUBLISH_HINT : ""));
     }
     if (!required.isEmpty()
         && isComplete()
@@ -262,6 +267,13 @@ record Survey(
 
   private boolean hasOwnList(Standing other) {
     return other.members().equals(own.members());
+  }
+
+  /** Checks a member's list. Only a cluster that has formed can be in the middle of a resizing. */
+  private boolean hasFittingList(Standing other) {
+    return hasOwnList(other)
+        || (own.members().isSameCluster(other.members())
+            && first(each -> each.phase() == Phase.FORMED) != null);
   }
 
   private Standing answer(String address) {

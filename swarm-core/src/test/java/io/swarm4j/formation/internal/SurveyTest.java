@@ -51,6 +51,19 @@ class SurveyTest {
   }
 
   @Test
+  void anotherNumberBehindTheSameNameJoinsAFormedClusterButFoundsNone() {
+    members = MemberList.named("app:2377", 3);
+    Standing leader = member(2, FORMED, "s", LEADING);
+    Standing fresh = empty(2);
+    members = MemberList.named("app:2377", 1);
+
+    assertThat(survey(empty(1), leader).leaderToJoin()).isEqualTo("b");
+    assertThat(survey(empty(1), leader).conflicts()).isEmpty();
+    assertThat(survey(empty(1), fresh).shouldFound()).isFalse();
+    assertThat(survey(empty(1), fresh).conflicts()).isNotEmpty();
+  }
+
+  @Test
   void onlyTheLowestAddressFoundsAndOnlyIfAllAreEmpty() {
     assertThat(survey(empty(1), empty(2), empty(3)).shouldFound()).isTrue();
     assertThat(survey(empty(2), empty(1), empty(3)).shouldFound()).isFalse();
@@ -109,7 +122,7 @@ class SurveyTest {
 
     assertThat(survey(empty(1), empty(2)).shouldFound()).isFalse();
     assertThat(survey(empty(1), empty(2)).obstacles())
-        .containsExactly("waits for 1 more of 3 members: app:2377 resolves to [a, b]");
+        .containsExactly("waits for 1 more of 3 members: app:2377 resolves to [a, b]; on Kubernetes, check that replicas equals expected, and that a StatefulSet has podManagementPolicy: Parallel");
     assertThat(survey(empty(1), empty(2), empty(3), null).shouldFound()).isFalse();
     assertThat(survey(empty(1), empty(2), empty(3), empty(4)).shouldFound()).isTrue();
   }

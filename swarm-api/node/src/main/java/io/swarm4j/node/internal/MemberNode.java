@@ -144,6 +144,7 @@ public final class MemberNode implements AutoCloseable {
   private volatile NodeSettings settings;
   private volatile AuditTrail audit;
   private volatile @Nullable MeetService members;
+  private volatile Runnable beforeListening = () -> {};
 
   /** Whether this node belongs to a cluster that has not finished forming. */
   private volatile boolean awaitsFormation;
@@ -414,8 +415,10 @@ public final class MemberNode implements AutoCloseable {
    *     port
    * @param ofFacade the audit trail of the already created {@code Swarm} object, in which this node
    *     records requests
+   * @param freePort closes the server that answers on the manager port while no manager runs
    */
-  public void shareWith(MeetService others, AuditTrail ofFacade) {
+  public void shareWith(MeetService others, AuditTrail ofFacade, Runnable freePort) {
+    beforeListening = freePort;
     members = others;
     audit = ofFacade;
     awaitsFormation = true;
@@ -832,6 +835,7 @@ public final class MemberNode implements AutoCloseable {
         group.askForKeysBy(calls);
         Store store = part.manager().store();
         store.onLeadership(new ElectionNotice(store, agent::leaderElected, agent::keepsUsage));
+        beforeListening.run();
         part.listen(connections, client, known, members);
         part.open();
         directory.update(memory -> memory.withRaft(group.address().toString(), memory.peers()));

@@ -117,7 +117,8 @@ public final class MemberLists {
           .distinct()
           .toList();
     } catch (UnknownHostException unknown) {
-      throw new UnavailableException("the DNS name of the members does not resolve", unknown);
+      throw new UnavailableException(
+          "the DNS name of the members does not resolve" + MemberList.PUBLISH_HINT, unknown);
     }
   }
 }
