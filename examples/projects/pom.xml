@@ -19,6 +19,7 @@
     <module>spring-boot-3</module>
     <module>spring-boot-4</module>
     <module>cluster</module>
+    <module>tomcat</module>
     <module>services</module>
     <module>platform</module>
     <module>payments</module>

@@ -1,0 +1,136 @@
+package shop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.startup.Tomcat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs three members as web applications of one Tomcat, and redeploys them one after another. */
+class RedeploymentTest {
+  private static final int REDEPLOYMENTS = 5;
+
+  @TempDir Path root;
+  private final Tomcat tomcat = new Tomcat();
+  private final List<String> members = freeAddresses();
+  private final StandardContext[] deployed = new StandardContext[3];
+  private final List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
+
+  @Test
+  void undeployedMembersLeaveNoThreadAndNoClassLoader() throws Exception {
+    tomcat.setBaseDir(root.toString());
+    tomcat.setAddDefaultWebXmlToWebapp(false);
+    tomcat.getHost();
+    tomcat.getServer().start(); // Starts no connector, because the test sends no requests.
+    Set<Thread> threadsOfTomcat = Thread.getAllStackTraces().keySet();
+    try {
+      for (int member = 0; member < 3; member++) {
+        deploy(member);
+      }
+      for (int round = 0; round < REDEPLOYMENTS; round++) {
+        awaitCluster();
+        undeploy(round % 3);
+        deploy(round % 3);
+      }
+      awaitCluster();
+      for (int member = 0; member < 3; member++) {
+        undeploy(member);
+      }
+
+      await(() -> threadsBeyond(threadsOfTomcat).isEmpty(), () -> threadsBeyond(threadsOfTomcat));
+      assertEquals(3 + REDEPLOYMENTS, loaders.size());
+      // Java 17 caches the method handles of the last record class that it has compared.
+      int cached = Runtime.version().feature() == 17 ? 1 : 0;
+      await(() -> loadersInMemory() <= cached, () -> loadersInMemory() + " loaders in memory");
+    } finally {
+      tomcat.getServer().stop();
+      tomcat.getServer().destroy();
+    }
+  }
+
+  private void deploy(int member) {
+    StandardContext context = new StandardContext();
+    context.setName("member" + member);
+    context.setPath("/member" + member);
+    context.setDocBase(Path.of("target/shop").toAbsolutePath().toString());
+    context.addLifecycleListener(new Tomcat.FixContextListener());
+    context.addApplicationListener("shop.Member");
+    context.addParameter("data", root.resolve("data" + member).toString());
+    context.addParameter("members", String.join(",", members));
+    context.addParameter("listen", members.get(member));
+    context.addParameter("secret", "0f6b1c9e52d7483aa1e4c7b09d35f862");
+    tomcat.getHost().addChild(context);
+    assertTrue(context.getState().isAvailable());
+    loaders.add(new WeakReference<>(context.getLoader().getClassLoader()));
+    deployed[member] = context;
+  }
+
+  private void undeploy(int member) {
+    tomcat.getHost().removeChild(deployed[member]);
+    deployed[member] = null;
+  }
+
+  private void awaitCluster() throws InterruptedException {
+    await(() -> countWith("member") == 3 && countWith("token") > 0, () -> "no working cluster");
+  }
+
+  private long countWith(String attribute) {
+    return List.of(deployed).stream()
+        .filter(context -> context.getServletContext().getAttribute(attribute) != null)
+        .count();
+  }
+
+  private static List<String> threadsBeyond(Set<Thread> known) {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> !known.contains(thread))
+        .map(Thread::getName)
+        .filter(name -> !name.matches("Catalina-utility.*|ForkJoinPool.*|process reaper.*"))
+        .toList();
+  }
+
+  private long loadersInMemory() {
+    System.gc();
+    return loaders.stream().filter(loader -> !loader.refersTo(null)).count();
+  }
+
+  private static void await(BooleanSupplier condition, Supplier<Object> otherwise)
+      throws InterruptedException {
+    long end = System.nanoTime() + 120_000_000_000L;
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() - end < 0, () -> "still " + otherwise.get());
+      Thread.sleep(250);
+    }
+  }
+
+  /** Returns three addresses, each with three free ports below the ephemeral range. */
+  private static List<String> freeAddresses() {
+    List<String> found = new ArrayList<>();
+    for (int port = ThreadLocalRandom.current().nextInt(10_000, 19_000); found.size() < 3; port += 3) {
+      if (isFree(port) && isFree(port + 1) && isFree(port + 2)) {
+        found.add("127.0.0.1:" + port);
+      }
+    }
+    return found;
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return probe.isBound();
+    } catch (IOException taken) {
+      return false;
+    }
+  }
+}
