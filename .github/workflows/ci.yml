@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [fast, full, integration, samples, windows]
+        part: [fast, full, integration, samples, kubernetes, windows]
     runs-on: ubuntu-latest
     timeout-minutes: 75
     # The check installs Debian packages, and runs Docker Engines in network namespaces.
@@ -25,7 +25,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git iproute2 openjdk-17-jdk-headless procps unzip
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - if: matrix.part == 'windows' # The JDK for Windows comes from conda-forge.
+      - if: matrix.part == 'samples' || matrix.part == 'kubernetes' || matrix.part == 'windows' # These install from conda-forge.
         uses: mamba-org/setup-micromamba@v2
       - run: bash .ci/run ${{ matrix.part }}
 

@@ -19,10 +19,12 @@ import org.springframework.stereotype.Component;
 @Component
 class Ledger {
   private final Path entries;
+  private final Path rejected;
   private final Path highestToken;
 
   Ledger(@Value("${shop.ledger}") Path directory) throws IOException {
     entries = Files.createDirectories(directory).resolve("ledger.txt");
+    rejected = directory.resolve("rejected.txt");
     highestToken = directory.resolve("ledger.token");
   }
 
@@ -37,6 +39,7 @@ class Ledger {
         FileLock lock = file.getChannel().lock()) {
       long highest = file.length() == 0 ? 0 : file.readLong();
       if (token < highest) {
+        Files.writeString(rejected, token + " " + entry + "\n", CREATE, APPEND);
         throw new IllegalStateException("token " + token + " is older than " + highest);
       }
       file.seek(0);

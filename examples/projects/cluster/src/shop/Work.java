@@ -10,6 +10,7 @@ import io.swarm4j.spring.Singleton;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 
 /**
@@ -21,9 +22,11 @@ class Work {
   private static final Logger LOG = LoggerFactory.getLogger(Work.class);
 
   private final Ledger ledger;
+  private final long pauseMillis;
 
-  Work(Ledger ledger) {
+  Work(Ledger ledger, @Value("${shop.billing-pause-millis:1000}") long pauseMillis) {
     this.ledger = ledger;
+    this.pauseMillis = pauseMillis;
   }
 
   @Singleton
@@ -31,7 +34,7 @@ class Work {
     LOG.info("billing with token {}", lease.token());
     while (lease.isHeld()) {
       ledger.book(lease.token(), "an invoice");
-      Thread.sleep(1000);
+      Thread.sleep(pauseMillis);
     }
   }
 

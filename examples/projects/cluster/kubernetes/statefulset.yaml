@@ -1,0 +1,38 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: shop
+spec:
+  serviceName: shop-members
+  replicas: 3
+  podManagementPolicy: Parallel    # the cluster forms only when all three have started
+  selector:
+    matchLabels: {app: shop}
+  template:
+    metadata:
+      labels: {app: shop}
+    spec:
+      terminationGracePeriodSeconds: 60
+      containers:
+        - name: shop
+          image: registry.example.com/shop:1
+          env:
+            - {name: EXPECTED_MEMBERS, value: "3"}   # must equal replicas
+            - {name: SPRING_PROFILES_ACTIVE, value: kubernetes}
+            - name: JAVA_TOOL_OPTIONS                # the JVM would cache old addresses for 30 s
+              value: -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - name: CLUSTER_SECRET
+              valueFrom: {secretKeyRef: {name: shop-cluster, key: secret}}
+          readinessProbe:
+            httpGet: {path: /actuator/health/readiness, port: 8080}
+            periodSeconds: 2
+            timeoutSeconds: 5
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/shop}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: 1Gi}}
