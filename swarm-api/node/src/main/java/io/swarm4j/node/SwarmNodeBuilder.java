@@ -34,6 +34,7 @@ import io.swarm4j.node.internal.membership.FailoverSettings;
 import io.swarm4j.node.internal.pki.ClusterSecret;
 import io.swarm4j.raft.RaftTiming;
 import io.swarm4j.raft.RecoveryPlan;
+import io.swarm4j.raft.internal.ratis.SharedThreads;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.security.CertificateIssuer;
 import io.swarm4j.store.seal.UnlockKey;
@@ -643,6 +644,8 @@ public final class SwarmNodeBuilder {
     } catch (Throwable failed) {
       Closeables.undoAfter(failed, node::close);
       throw failed;
+    } finally {
+      SharedThreads.leaveCallingThread();
     }
   }
 

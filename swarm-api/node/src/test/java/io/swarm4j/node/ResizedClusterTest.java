@@ -1,6 +1,5 @@
 package io.swarm4j.node;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Records;
@@ -16,12 +15,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Changes the number of members in the order in which a StatefulSet does. The members run in a
@@ -33,8 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ResizedClusterTest {
 
   @Test
-  void growsAndShrinksWithKeptAndWithEmptyDisks(@TempDir Path root)
-      throws Exception {
+  void growsAndShrinksWithKeptAndWithEmptyDisks(@TempDir Path root) throws Exception {
     String output =
         OwnJvm.run(
             StatefulSet.class,

@@ -122,7 +122,8 @@ class SurveyTest {
 
     assertThat(survey(empty(1), empty(2)).shouldFound()).isFalse();
     assertThat(survey(empty(1), empty(2)).obstacles())
-        .containsExactly("waits for 1 more of 3 members: app:2377 resolves to [a, b]; on Kubernetes, check that replicas equals expected, and that a StatefulSet has podManagementPolicy: Parallel");
+        .containsExactly(
+            "waits for 1 more of 3 members: app:2377 resolves to [a, b]; on Kubernetes, check that replicas equals expected, and that a StatefulSet has podManagementPolicy: Parallel");
     assertThat(survey(empty(1), empty(2), empty(3), null).shouldFound()).isFalse();
     assertThat(survey(empty(1), empty(2), empty(3), empty(4)).shouldFound()).isTrue();
   }

@@ -5,6 +5,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.membership.Joining;
+import io.swarm4j.raft.internal.ratis.SharedThreads;
 import io.swarm4j.store.seal.LockedException;
 import io.swarm4j.time.Loop;
 import java.util.ArrayDeque;
@@ -226,7 +227,7 @@ public final class NodeLifecycle<M> {
     try {
       return work.apply(transition);
     } finally {
-      Joining.await(transition.end());
+      Closeables.runAll(() -> Joining.await(transition.end()), SharedThreads::leaveCallingThread);
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
+import org.apache.ratis.thirdparty.io.netty.util.concurrent.FastThreadLocal;
 import org.apache.ratis.util.BatchLogger;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeoutTimer;
@@ -51,6 +52,14 @@ public final class SharedThreads {
       grpcExecutor = pool;
     }
     return use();
+  }
+
+  /**
+   * Removes the thread-local state of Netty from the calling thread. Call this method after running
+   * Netty's code on a thread of the application, such as the one that deploys it.
+   */
+  public static void leaveCallingThread() {
+    FastThreadLocal.removeAll();
   }
 
   private static synchronized void release() {
