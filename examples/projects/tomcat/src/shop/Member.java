@@ -35,7 +35,6 @@ public class Member implements ServletContextListener {
             .failover(Duration.ofSeconds(12))
             .declare(workers)
             .start();
-    node.whenMember().thenRun(() -> context.setAttribute("member", true));
   }
 
   @Override

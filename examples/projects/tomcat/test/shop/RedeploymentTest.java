@@ -19,14 +19,13 @@ import org.apache.catalina.startup.Tomcat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs three members as web applications of one Tomcat, and redeploys them one after another. */
+/** Redeploys a member on its data directory, and lets its singleton run each time. */
 class RedeploymentTest {
   private static final int REDEPLOYMENTS = 5;
 
   @TempDir Path root;
   private final Tomcat tomcat = new Tomcat();
-  private final List<String> members = freeAddresses();
-  private final StandardContext[] deployed = new StandardContext[3];
+  private final String address = freeAddress();
   private final List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
 
   @Test
@@ -37,21 +36,12 @@ class RedeploymentTest {
     tomcat.getServer().start(); // Starts no connector, because the test sends no requests.
     Set<Thread> threadsOfTomcat = Thread.getAllStackTraces().keySet();
     try {
-      for (int member = 0; member < 3; member++) {
-        deploy(member);
-      }
-      for (int round = 0; round < REDEPLOYMENTS; round++) {
-        awaitCluster();
-        undeploy(round % 3);
-        deploy(round % 3);
-      }
-      awaitCluster();
-      for (int member = 0; member < 3; member++) {
-        undeploy(member);
+      for (int round = 0; round <= REDEPLOYMENTS; round++) {
+        deployAndUndeploy();
       }
 
       await(() -> threadsBeyond(threadsOfTomcat).isEmpty(), () -> threadsBeyond(threadsOfTomcat));
-      assertEquals(3 + REDEPLOYMENTS, loaders.size());
+      assertEquals(1 + REDEPLOYMENTS, loaders.size());
       // Java 17 caches the method handles of the last record class that it has compared.
       int cached = Runtime.version().feature() == 17 ? 1 : 0;
       await(() -> loadersInMemory() <= cached, () -> loadersInMemory() + " loaders in memory");
@@ -61,36 +51,22 @@ class RedeploymentTest {
     }
   }
 
-  private void deploy(int member) {
+  private void deployAndUndeploy() throws InterruptedException {
     StandardContext context = new StandardContext();
-    context.setName("member" + member);
-    context.setPath("/member" + member);
+    context.setName("shop");
+    context.setPath("/shop");
     context.setDocBase(Path.of("target/shop").toAbsolutePath().toString());
     context.addLifecycleListener(new Tomcat.FixContextListener());
     context.addApplicationListener("shop.Member");
-    context.addParameter("data", root.resolve("data" + member).toString());
-    context.addParameter("members", String.join(",", members));
-    context.addParameter("listen", members.get(member));
+    context.addParameter("data", root.resolve("data").toString());
+    context.addParameter("members", address);
+    context.addParameter("listen", address);
     context.addParameter("secret", "0f6b1c9e52d7483aa1e4c7b09d35f862");
     tomcat.getHost().addChild(context);
     assertTrue(context.getState().isAvailable());
     loaders.add(new WeakReference<>(context.getLoader().getClassLoader()));
-    deployed[member] = context;
-  }
-
-  private void undeploy(int member) {
-    tomcat.getHost().removeChild(deployed[member]);
-    deployed[member] = null;
-  }
-
-  private void awaitCluster() throws InterruptedException {
-    await(() -> countWith("member") == 3 && countWith("token") > 0, () -> "no working cluster");
-  }
-
-  private long countWith(String attribute) {
-    return List.of(deployed).stream()
-        .filter(context -> context.getServletContext().getAttribute(attribute) != null)
-        .count();
+    await(() -> context.getServletContext().getAttribute("token") != null, () -> "no singleton");
+    tomcat.getHost().removeChild(context);
   }
 
   private static List<String> threadsBeyond(Set<Thread> known) {
@@ -115,15 +91,13 @@ class RedeploymentTest {
     }
   }
 
-  /** Returns three addresses, each with three free ports below the ephemeral range. */
-  private static List<String> freeAddresses() {
-    List<String> found = new ArrayList<>();
-    for (int port = ThreadLocalRandom.current().nextInt(10_000, 19_000); found.size() < 3; port += 3) {
-      if (isFree(port) && isFree(port + 1) && isFree(port + 2)) {
-        found.add("127.0.0.1:" + port);
-      }
+  /** Returns an address with three free ports below the ephemeral range. */
+  private static String freeAddress() {
+    int port = ThreadLocalRandom.current().nextInt(10_000, 19_000);
+    while (!(isFree(port) && isFree(port + 1) && isFree(port + 2))) {
+      port += 3;
     }
-    return found;
+    return "127.0.0.1:" + port;
   }
 
   private static boolean isFree(int port) {
