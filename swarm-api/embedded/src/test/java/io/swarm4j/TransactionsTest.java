@@ -21,6 +21,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.sim.InjectedFault;
 import io.swarm4j.sim.SimulatedImage;
+import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +75,36 @@ class TransactionsTest {
   private void awaitAll(List<CompletableFuture<Long>> calls) {
     sim.pass(Duration.ofMinutes(1));
     assertThat(calls).allSatisfy(call -> assertThat(call).isCompleted());
+  }
+
+  @Test
+  void errorAfterEndlessConflictsNamesTheRecordAndTheCheck() throws Exception {
+    VirtualTime time = new VirtualTime(1);
+    try (LaggingFollower cluster = new LaggingFollower(time)) {
+      Records<String> counters = cluster.follower.records("counter", TEXT);
+      CompletableFuture<Long> call =
+          cluster
+              .follower
+              .transactAsync(
+                  "r1",
+                  tx -> {
+                    tx.put(counters, "hits", tx.get(counters, "hits").orElse("") + "x");
+                    cluster.holdWrites();
+                  })
+              .toCompletableFuture();
+
+      for (int second = 0; second < 60 && !call.isDone(); second++) {
+        time.settle();
+        cluster.leader.records("counter", TEXT).put("hits", "written at " + second);
+        cluster.heal();
+        time.advance(Duration.ofSeconds(1));
+      }
+
+      assertThat(call)
+          .failsWithin(Duration.ZERO)
+          .withThrowableThat()
+          .withMessageContainingAll("the check ", "-changed refused", "record counter/hits");
+    }
   }
 
   @Test

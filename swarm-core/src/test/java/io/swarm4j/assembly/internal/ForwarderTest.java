@@ -28,6 +28,7 @@ import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -106,6 +107,32 @@ class ForwarderTest {
   }
 
   /** A simulation replays exactly only if the callers continue in a fixed order. */
+  @Test
+  void refusalsAreCountedByCheckAndTheLastOneIsQuotedInTheError() {
+    WriteRefusal refusal = new WriteRefusal(WriteCheck.SPEC_CHANGED.label(), "service web");
+    LeaderLink refusing =
+        (write, limit) -> {
+          sent.add(write);
+          CompletableFuture<LeaderLink.Outcome> answer = new CompletableFuture<>();
+          loop.schedule(
+              Duration.ofSeconds(1),
+              () -> answer.complete(new LeaderLink.Outcome(null, 0, refusal)));
+          return answer;
+        };
+    Forwarder refused =
+        new Forwarder(manager, time::now, carriedOut, refusing, () -> barrier, Chance.seeded(SEED));
+
+    CompletableFuture<Node> written = write(refused);
+    time.advance(LONG);
+
+    assertThat(written)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining(
+            "the check spec-changed refused the last attempt because of service web");
+    assertThat(refused.refusals()).isEqualTo(Map.of("spec-changed", (long) sent.size()));
+  }
+
   @Test
   void closingFailsTheWaitingRequestsInTheOrderOfTheirSubmission() {
     List<Integer> failed = new ArrayList<>();
