@@ -263,6 +263,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     if (member() == null) {
       problems.clear(); // Formation logs why a member has not started.
     }
+    ManagerPart part = manager();
+    if (part != null) {
+      problems.removeAll(part.misplacedPeers()); // The search for peers logs these problems.
+    }
     problems.addAll(warnings());
     lasting.update(problems, loop.nanoTime()).forEach(this::warn);
   }

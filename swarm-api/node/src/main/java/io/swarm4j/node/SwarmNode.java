@@ -668,16 +668,22 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Returns the problems of a cluster that still works, such as too few live voters to survive the
-   * restart of a member. The node also logs a warning that lasts for ten seconds.
+   * Returns the problems of a swarm that still works. A manager reports each peer at whose address
+   * another node answers. A member of a cluster also reports too few live voters to survive a
+   * restart. The node also logs these problems if they last.
    *
-   * @return a description of each problem, or an empty list if there is none or this node has no
-   *     configured list of members
+   * @return a description of each problem, or an empty list if there is none
    * @since 0.6.0
    */
   public List<String> warnings() {
     ClusterMember cluster = clusterMember;
-    return cluster == null ? List.of() : cluster.warnings();
+    List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.warnings());
+    MemberNode present = operations.status().member();
+    ManagerPart part = present == null ? null : present.manager();
+    if (part != null && !part.isLeaderless()) {
+      found.addAll(part.misplacedPeers());
+    }
+    return found;
   }
 
   /**

@@ -120,6 +120,10 @@ class ReusedAddressesTest {
     notes("m3").put("invoice", "open");
     await(() -> isReachable("m3") && !isReachable("m2"), () -> logged);
 
+    SwarmNode first = running.get("m1");
+    await(() -> first.warnings().toString().contains("cannot find manager m2"), first::warnings);
+    assertThat(first.troubles()).as("a manager with a leader stays ready").isEmpty();
+
     stop("m4", "m5");
 
     awaitTrouble(running.get("m1"), "cannot find manager m2", "node m3 now answers");
