@@ -7,7 +7,7 @@ import java.time.Duration;
 
 class LostNodeTest {
   @SwarmTest(managers = 3, workers = 2)
-  void itsTasksRunElsewhere(Swarm swarm) {
+  void serviceConvergesAgainAfterANodeIsHalted(Swarm swarm) {
     swarm.services().create(ServiceSpec.of("web", "web:1").withReplicas(5)); // one on each node
     swarm.services().awaitConverged("web", Duration.ofSeconds(30));
     swarm.nodes().halt("w1");

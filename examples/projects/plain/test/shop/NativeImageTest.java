@@ -24,7 +24,7 @@ class NativeImageTest {
   private static final String NETTY = "io.swarm4j.network.shaded.io.netty.";
 
   @Test
-  void hintsNameClassesThatAreThere() throws Exception {
+  void nativeImageHintsNameOnlyExistingClasses() throws Exception {
     URI network =
         Class.forName(NETTY + "channel.epoll.Native", false, NativeImageTest.class.getClassLoader())
             .getProtectionDomain()

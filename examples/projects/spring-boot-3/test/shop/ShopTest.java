@@ -58,7 +58,7 @@ class ShopTest {
   }
 
   @Test
-  void theMetricsOfTheApplicationTellOfTheSwarm(@Autowired MeterRegistry registry) {
+  void applicationMetricsIncludeTheSwarmsGauges(@Autowired MeterRegistry registry) {
     assertThat(registry.get("swarm.tasks.wanted").tag("service", "web").gauge().value())
         .isEqualTo(1);
   }

@@ -158,7 +158,7 @@ class NodeFaultsTest {
   }
 
   @Test
-  void aSwarmWithoutFaultsSaysHowToGetThem() {
+  void errorForDisabledFaultsNamesTheBuilderOption() {
     try (Swarm swarm = Swarm.builder().start()) {
       assertThatThrownBy(swarm::faults).hasMessageContaining("faults(true)");
     }

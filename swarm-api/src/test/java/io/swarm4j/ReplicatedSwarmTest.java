@@ -105,7 +105,7 @@ class ReplicatedSwarmTest {
   }
 
   @Test
-  void oneManagerBecomesThreeAndThreeBecomeOneOnTheSameData() {
+  void dataSurvivesReopeningWithThreeManagersAndThenWithOne() {
     reopen(1);
     reopen(3, "service-1");
     reopen(1, "service-1", "service-2");

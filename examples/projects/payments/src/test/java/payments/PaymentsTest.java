@@ -31,7 +31,7 @@ class PaymentsTest {
   private URI app;
 
   @Test
-  void aLeaderThatIsCutOffLosesWhatItAloneHasAcknowledged(Swarm swarm, Faults faults)
+  void partitionedKafkaLeaderLosesWritesThatOnlyItAcknowledged(Swarm swarm, Faults faults)
       throws Exception {
     app = swarm.services().uri("app", 8080);
     awaitAnswer("/pay/safely?first", "booked"::equals);

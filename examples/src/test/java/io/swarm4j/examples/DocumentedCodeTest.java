@@ -126,7 +126,8 @@ class DocumentedCodeTest {
   @ParameterizedTest(name = "{1} of {0}")
   @MethodSource("programs")
   @Timeout(180)
-  void everyProgramPrintsWhatTheManualSays(String page, String name, String source, String expected)
+  void everyProgramPrintsTheOutputShownInTheManual(
+      String page, String name, String source, String expected)
       throws IOException, InterruptedException {
     assertThat(ExampleCompiler.compile(source, folder)).as(page).isEmpty();
     Path output = folder.resolve("output.txt");

@@ -89,7 +89,7 @@ class NodeCommandTest {
   @Test
   @Feature({"C02", "C05", "C09"})
   @Tag("integration")
-  void aNodeEndsCleanlyOnSigtermComesBackIsBackedUpAndRestored() throws Exception {
+  void nodeStopsCleanlyOnSigtermAndCanBeRestartedBackedUpAndRestored() throws Exception {
     DockerCli.requireInstalled();
     Path socket = folder.resolve("engine.sock");
     String data = folder.resolve("m1").toString();

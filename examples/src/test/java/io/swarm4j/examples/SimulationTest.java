@@ -51,7 +51,7 @@ class SimulationTest {
   }
 
   @SwarmTest(setup = Slow.class)
-  void imagesAreAsSlowAndAsFragileAsTheyAreTold(SimulatedSwarm sim, Swarm swarm) {
+  void simulatedImageThatExitsIsRestarted(SimulatedSwarm sim, Swarm swarm) {
     swarm.services().create(ServiceSpec.of("batch", "batch"));
     SwarmAssertions.assertRunning(swarm, "batch", 1, Duration.ofMinutes(1));
 

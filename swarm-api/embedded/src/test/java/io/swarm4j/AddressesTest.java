@@ -32,7 +32,7 @@ class AddressesTest {
   }
 
   @Test
-  void aUsedUpPoolTellsWhoHoldsItAndGrowsWhileTasksWait() {
+  void exhaustedPoolListsItsHoldersAndAnAddedPoolUnblocksWaitingTasks() {
     IpPool small = IpPool.of("10.9.0.0/29");
     swarm.networks().create(NetworkSpec.overlay("backend").withPools(List.of(small)));
     ServiceSpec web = ServiceSpec.of("web", "app").withReplicas(6);

@@ -163,7 +163,7 @@ class AdmissionTest {
 
   @ParameterizedTest
   @MethodSource("serviceEntrances")
-  void aLinkChangesAtEveryEntrance(Entrance entrance) {
+  void hookChangesTheSpecAtEveryEntryPoint(Entrance entrance) {
     Swarm swarm = populated(start());
     link = MARKS;
 
@@ -217,7 +217,7 @@ class AdmissionTest {
   }
 
   @Test
-  void whatALinkHasChangedIsReturnedAndStaysUnchangedWhenItIsAskedForAgain() {
+  void specChangedByAHookIsReturnedAndApplyingItAgainChangesNothing() {
     Swarm swarm =
         start(
             MARKS,
@@ -244,7 +244,7 @@ class AdmissionTest {
   }
 
   @Test
-  void whatALinkHasChangedIsCheckedAgain() {
+  void specChangedByAHookIsValidatedAgain() {
     Swarm swarm = populated(start());
     List<?> before = stored(swarm);
     link = request -> request.change(ServiceSpec.class, spec -> spec.withNetwork("absent"));
@@ -258,7 +258,7 @@ class AdmissionTest {
   }
 
   @Test
-  void anEarlierLinkSeesWhatALaterOneHasChanged() {
+  void earlierHookSeesTheChangesOfALaterHook() {
     Swarm swarm = start(MARKS);
     link =
         request ->
@@ -296,7 +296,7 @@ class AdmissionTest {
   }
 
   @Test
-  void aLinkThatThrowsRefusesItsRequestAndTellsATenantNothing() {
+  void throwingHookRefusesTheRequestAndItsMessageIsHiddenFromTenants() {
     Swarm swarm = start();
     Swarm acme = swarm.scopes().create("acme", ScopeQuota.NONE);
     link =
@@ -360,7 +360,7 @@ class AdmissionTest {
   }
 
   @Test
-  void aLinkThatHangsRefusesItsRequest() {
+  void requestIsRefusedIfAHookTimesOut() {
     Hanging real = new Hanging(Duration.ofMillis(50));
     try (Swarm embedded = Swarm.builder().network(false).admission(real).start()) {
       for (Swarm swarm : List.of(embedded, start(new Hanging(Duration.ofMillis(50))))) {
@@ -373,7 +373,7 @@ class AdmissionTest {
   }
 
   @Test
-  void otherRequestsPassWhileALinkHangsAndClosingEndsTheWait() throws InterruptedException {
+  void hangingHookDoesNotBlockOtherRequestsAndClosingEndsTheWait() throws InterruptedException {
     Hanging hanging = new Hanging(Duration.ofSeconds(20));
     CompletableFuture<Service> held;
     try (Swarm swarm = Swarm.builder().network(false).admission(hanging).start()) {

@@ -74,7 +74,7 @@ class AutoscalerTest {
   }
 
   @Test
-  void itAddsTasksAtOnceAndRemovesThemAfterTheCalmPeriod() {
+  void scalesUpImmediatelyAndScalesDownAfterTheCalmPeriod() {
     run(WEB);
     policies.put("web", HALF_A_CORE);
 
@@ -126,7 +126,7 @@ class AutoscalerTest {
   }
 
   @Test
-  void openConnectionsAreALoad() throws IOException {
+  void scalesWithTheNumberOfOpenConnections() throws IOException {
     run(WEB);
     policies.put("web", Policy.connections(3, 1, 10).withCalm(Duration.ofSeconds(20)));
     List<Socket> open = new ArrayList<>();
@@ -177,7 +177,7 @@ class AutoscalerTest {
   }
 
   @Test
-  void atAQuotaItTakesWhatIsLeft() {
+  void scalingStopsAtTheQuotaAndContinuesWhenItIsRaised() {
     allow(5);
     run(WEB.withLabels(Map.of(Quota.NAMESPACE, "shop")));
     policies.put("web", HALF_A_CORE);
@@ -222,7 +222,7 @@ class AutoscalerTest {
   }
 
   @Test
-  void whatCannotBeScaledIsTold() {
+  void invalidPolicyIsRefusedAndAGlobalServiceIsReportedAsAProblem() {
     assertThatThrownBy(() -> Policy.cpu(0, 3, 2))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContainingAll("target", "a number above 0", "at least min, which is 3");

@@ -411,7 +411,7 @@ class BadInputTest {
   }
 
   @Test
-  void allFaultsOfARequestAreToldAtOnce() {
+  void allFaultsOfARequestAreReportedTogether() {
     View before = swarm.view();
     ServiceSpec bad =
         container(

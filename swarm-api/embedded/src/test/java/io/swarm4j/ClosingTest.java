@@ -70,7 +70,7 @@ class ClosingTest {
   }
 
   @Test
-  void tasksEndInGoodOrder() {
+  void closingStopsTasksGracefullyAndLeavesNoThreads() {
     running(swarm("polite").workers(1).start(), 3).close();
 
     assertThat(saved).hasValue(6);
@@ -112,7 +112,7 @@ class ClosingTest {
   }
 
   @Test
-  void whatFollowsOnAResultMayCloseTheSwarm() throws Exception {
+  void callbackMayCloseTheSwarm() throws Exception {
     Swarm swarm = swarm("sudden").start();
     CompletableFuture<Boolean> waiting =
         swarm.awaitAsync(view -> false, ofMinutes(5)).toCompletableFuture();
@@ -147,7 +147,7 @@ class ClosingTest {
   }
 
   @Test
-  void whatFollowsOnAResultMayBlock() throws Exception {
+  void callbackMayBlockWithoutStallingOtherCalls() throws Exception {
     try (Swarm swarm = swarm("patient").start()) {
       CountDownLatch end = new CountDownLatch(1);
       CompletableFuture<Integer> scaled = new CompletableFuture<>();
@@ -221,7 +221,8 @@ class ClosingTest {
   }
 
   @Test
-  void itMovesToOtherAddressesWhereAnotherSwarmHasTakenItsOwn(@TempDir Path data) throws Exception {
+  void reopenedSwarmMovesToOtherAddressesIfItsLoopbackBlockIsTaken(@TempDir Path data)
+      throws Exception {
     Surroundings.require(LoopbackLease.isSupported(), "a loopback network");
     String before;
     try (Swarm swarm = talking(data)) {

@@ -30,7 +30,7 @@ class CommonMistakesTest {
   }
 
   @Test
-  void inASpec() {
+  void errorsInASpecNameTheRemedy() {
     assertSays("letters, digits, '-' or '_'", () -> WEB.withName("my web"));
     assertSays("at least 4MiB", () -> WEB.withMemoryLimit(256));
     assertSays("1 to 65535", () -> WEB.withPort(80800, 80));
@@ -43,7 +43,7 @@ class CommonMistakesTest {
   }
 
   @Test
-  void inARequest() {
+  void errorsInARequestNameTheRemedy() {
     try (SimulatedSwarm sim = SimulatedSwarm.builder().start()) {
       Services services = sim.swarm().services();
       assertSays("0 to 23 for the hour", () -> services.create(WEB.withSchedule("30 25 * * *")));
@@ -65,7 +65,7 @@ class CommonMistakesTest {
   }
 
   @Test
-  void inAComposeFile() {
+  void errorsInAComposeFileNameTheRemedy() {
     try (SimulatedSwarm sim = SimulatedSwarm.builder().start()) {
       Map.ofEntries(
               Map.entry("port: 80", "did you mean ports?"),
@@ -90,7 +90,7 @@ class CommonMistakesTest {
   }
 
   @Test
-  void inTheCodeOfATask() {
+  void errorsInATasksCodeNameTheRemedy() {
     Map<String, String> remedies =
         Map.of(
             "binds",

@@ -125,7 +125,7 @@ class ConnectTest {
   }
 
   @Test
-  void whatWasWrittenBeforeTheCloseArrives() throws IOException {
+  void dataWrittenBeforeTheSocketIsClosedReachesTheTask() throws IOException {
     run(ServiceSpec.of("web", "sink"));
     String upload = "x".repeat(200_000);
 
@@ -160,7 +160,7 @@ class ConnectTest {
   }
 
   @Test
-  void whatCannotBeReachedIsRefusedWithTheReason() throws IOException {
+  void connectingToAnUnreachableServiceOrPortFailsWithTheReason() throws IOException {
     run(ServiceSpec.of("web", "echo"));
     run(ServiceSpec.of("asleep", "echo").withReplicas(0));
     Services services = swarm.services();

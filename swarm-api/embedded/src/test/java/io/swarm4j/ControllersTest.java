@@ -47,7 +47,7 @@ class ControllersTest {
   }
 
   @Test
-  void aControllerFollowsItsRecordsAndWhatTheyOwnAndThenRests() {
+  void controllerRunsOnChangesToRecordsOrOwnedObjectsAndIsOtherwiseIdle() {
     apps.put("shop", "web:1");
     apps.put("wiki", "web:1");
     swarm.control(apps, this::reconcile);
@@ -140,7 +140,7 @@ class ControllersTest {
   }
 
   @Test
-  void aControllerRestsAlsoWhenAdmissionChangesWhatItApplies() {
+  void controllerBecomesIdleEvenIfAdmissionChangesTheAppliedSpecs() {
     Map<String, String> labels = Map.of("checked", "yes");
     Admission labelling =
         request -> {
@@ -180,7 +180,7 @@ class ControllersTest {
   }
 
   @Test
-  void aNewLeaderLooksAtEveryRecord() {
+  void newLeaderRunsTheControllerForEveryRecord() {
     swarm.control(apps, (name, tx) -> calls.add(name));
     apps.put("shop", "1");
     apps.put("wiki", "1");

@@ -125,7 +125,7 @@ class DeclaredServicesTest {
   }
 
   @Test
-  void aNodeThatIsNoManagerDefinesNoServiceButRunsWhatAManagerDeclares() {
+  void workerNodeRunsDeclaredServicesButOnlyManagersDefineThem() {
     sim = SimulatedSwarm.builder().seed(1).managers(1).workers(1).start();
     swarm = sim.swarm();
     describe("m1", NONE);
@@ -182,7 +182,7 @@ class DeclaredServicesTest {
   }
 
   @Test
-  void aMemberThatNeverReturnsLosesItsSayWithItsTasks() {
+  void declarationOfAMemberThatNeverReturnsIsEventuallyDropped() {
     start(1, NONE);
     redeploy("m3", billing());
 
@@ -363,7 +363,7 @@ class DeclaredServicesTest {
   }
 
   @Test
-  void aCallThatTakesTooLongOrLosesItsRunSaysSo() {
+  void callFailsWithTheReasonOnTimeoutCancellationOrAnUnknownJob() {
     start(1, Workers.builder().job("greet", List.of(), call -> "").build());
 
     assertThatThrownBy(() -> swarm.jobs().call("greet", Map.of(), Duration.ofSeconds(1)))
@@ -385,7 +385,7 @@ class DeclaredServicesTest {
   }
 
   @Test
-  void anOperatorChangesAWorkerButNotWhatItsCodeReliesOn() {
+  void operatorMayChangeAWorkersPlacementButNotItsReplicasOrFence() {
     start(1, billing());
     Services services = swarm.services();
 
@@ -407,7 +407,7 @@ class DeclaredServicesTest {
   }
 
   @Test
-  void theHistoryDoesNotKeepWhatARemovedNodeDeclared() {
+  void historyDoesNotKeepTheDeclarationsOfARemovedNode() {
     start(1, NONE);
     sim.cluster().join(sim.cluster().addWorker("w1", Map.of()));
     describe("w1", billing());

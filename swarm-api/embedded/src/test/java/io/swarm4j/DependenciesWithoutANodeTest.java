@@ -39,7 +39,7 @@ class DependenciesWithoutANodeTest {
   }
 
   @Test
-  void oneThatIsKeptOnALostNodeLeavesTheLogAlone() {
+  void waitingTaskKeptOnALostNodeCausesNoFurtherCommits() {
     try (SimSwarm sim = SimSwarm.workers(2)) {
       sim.services().create(ServiceSpec.of("db", "postgres").withConstraint("node.hostname==none"));
       sim.services().create(web().withDisconnect(new DisconnectPolicy.Keep()));
@@ -55,7 +55,7 @@ class DependenciesWithoutANodeTest {
   }
 
   @Test
-  void anUpdateThatWaitsForSuchAServiceSaysSoAndDoesNotSoundLikeAnOutage() {
+  void updateWaitingForADependencyIsExplainedAsAWaitAndNotAsAnOutage() {
     try (SimSwarm sim = SimSwarm.workers(2)) {
       sim.services().create(ServiceSpec.of("db", "postgres").withConstraint("node.hostname==w2"));
       sim.services().create(web());

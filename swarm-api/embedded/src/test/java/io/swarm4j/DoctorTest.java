@@ -59,7 +59,7 @@ class DoctorTest {
   }
 
   @Test
-  void findsNothingWhereAllIsInForce() {
+  void reportsNoFindingsForAHealthySwarm() {
     run();
 
     assertThat(swarm.doctor().check())

@@ -30,7 +30,7 @@ class DrainProgressTest {
   }
 
   @Test
-  void itCountsTheTasksThatHaveLeftAndNamesWhereTheOthersMove() {
+  void progressCountsMovedTasksAndNamesTheTargetNodesOfTheRest() {
     sim.behave("slow", SimulatedImage.builder().prepareDelay(Duration.ofSeconds(30)).build());
     started(ServiceSpec.of("quick", "quick").withReplicas(3));
     started(ServiceSpec.of("slow", "slow").withReplicas(3));

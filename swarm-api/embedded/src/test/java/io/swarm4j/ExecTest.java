@@ -133,7 +133,7 @@ class ExecTest {
 
   @Test
   @Feature("L07")
-  void aCommandRunsInATaskOfAnotherNodeAndItsOutcomeComesBack() {
+  void execInATaskOnAnotherNodeReturnsItsExitCodeAndOutput() {
     ExecResult result = swarm.tasks().exec(id(), List.of("name"), LIMIT);
 
     assertThat(result).isEqualTo(new ExecResult(7, "web.1", "some"));
@@ -271,7 +271,7 @@ class ExecTest {
   }
 
   @Test
-  void nodeOutOfReachRunsNoCommand() throws Exception {
+  void execOnAnUnreachableNodeFailsAsUnavailable() throws Exception {
     swarm.nodes().halt("w1");
     assertThat(failure(swarm.tasks().exec(id(), ExecSpec.of("name"), ExecStreams.none()).exit()))
         .isInstanceOf(UnavailableException.class);

@@ -72,7 +72,7 @@ class FailedUpdatesTest extends Payroll {
   }
 
   @Test
-  void aTaskThatMovesDuringAPauseKeepsItsReleaseAndFollowsThePresentPolicy() {
+  void taskThatMovesDuringAPauseKeepsItsImageAndUsesTheCurrentUpdateOrder() {
     create(2, policy(it -> it.order(UpdateOrder.START_FIRST)));
     services.update("pay", spec -> spec.withUpdate(UpdatePolicy.DEFAULT));
     sim.behave("typo", SimulatedImage.builder().prepareFailure(1).build());
@@ -126,7 +126,7 @@ class FailedUpdatesTest extends Payroll {
 
   @Test
   @Feature({"J19", "SC-097"})
-  void anUpdateWithoutAChangeLetsAPausedRollOutGoOn() {
+  void updateWithoutAChangeResumesAPausedRollOut() {
     create(3, policy(it -> it.monitor(Duration.ofMinutes(1)).delay(Duration.ofSeconds(20))));
     force();
     sim.crash(slot(1).get(0), 1);
@@ -167,7 +167,7 @@ class FailedUpdatesTest extends Payroll {
 
   @Test
   @Feature({"J11", "SC-098"})
-  void continueGoesOnWhateverHappens() {
+  void failureActionContinueCompletesTheUpdateDespiteFailures() {
     create(3, policy(it -> it.failureAction(FailureAction.CONTINUE)));
     sim.behave("payroll:2", SimulatedImage.exits(Duration.ofSeconds(1), 1));
 
@@ -361,7 +361,7 @@ class FailedUpdatesTest extends Payroll {
   }
 
   @Test
-  void aDeadlineThatIsSetWhileARollOutHangsIsInForceAtOnce() {
+  void progressDeadlineSetDuringAStuckRollOutAppliesToThatRollOut() {
     sim.behave("payroll:2", SimulatedImage.builder().startDelay(Duration.ofHours(1)).build());
     create(3, UpdatePolicy.DEFAULT);
     image("payroll:2");
@@ -375,7 +375,7 @@ class FailedUpdatesTest extends Payroll {
   }
 
   @Test
-  void aReleaseWhoseTasksCouldNeverStartIsNoneToGoBackTo() {
+  void updatePausesInsteadOfRollingBackToAReleaseThatNeverStarted() {
     sim.behave("payrol", SimulatedImage.builder().prepareFailure(1).build());
     sim.behave("payroll:2", SimulatedImage.exits(Duration.ofSeconds(1), 1));
     services.create(
@@ -394,7 +394,7 @@ class FailedUpdatesTest extends Payroll {
   }
 
   @Test
-  void whatHasToMoveWhileTheRollOutIsPausedKeepsItsRelease() {
+  void taskThatMovesDuringAPausedRollOutKeepsItsOldImage() {
     sim.behave("payroll:2", SimulatedImage.exits(Duration.ofSeconds(2), 1));
     create(3, policy(it -> it.delay(Duration.ofSeconds(5))));
     image("payroll:2");

@@ -47,14 +47,14 @@ class GuestServicesTest {
 
   @ParameterizedTest
   @EnumSource
-  void itComesToItsNodeWhateverThatsAvailability(Availability availability) {
+  void placeholderTaskIsAssignedWhateverTheAvailabilityOfItsNode(Availability availability) {
     sim.nodes().availability("w1", availability);
 
     stillHolds(guestOn("w1"));
   }
 
   @Test
-  void itStaysTheSameWhenItsEngineHasNamedTheContainer() {
+  void placeholderTaskIsNotReplacedWhenTheContainersNameIsRecorded() {
     sim.nodes().availability("w1", Availability.DRAIN);
     Task guest = guestOn("w1");
     var identity = new Guests.Identity(guest.serviceId(), "0123456789abcdef", "eager_euler");
@@ -81,7 +81,7 @@ class GuestServicesTest {
   }
 
   @Test
-  void itOutlastsAnOutageOfItsNodeAndGoesWithItsRemoval() {
+  void placeholderSurvivesANodeOutageAndIsRemovedWithTheNode() {
     var cluster = sim.swarm.view().cluster();
     sim.swarm.update(
         cluster.meta().version(), cluster.spec().withOrphanAfter(Duration.ofMinutes(1)));

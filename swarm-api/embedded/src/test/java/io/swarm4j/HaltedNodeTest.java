@@ -22,7 +22,7 @@ class HaltedNodeTest {
   private static final int TIMEOUT_MILLIS = 200;
 
   @Test
-  void itsClientsMeetSilenceAndItsTasksDoNotCleanUp() throws Exception {
+  void haltedNodeLeavesConnectionsSilentAndItsTasksDoNotCleanUp() throws Exception {
     AtomicBoolean saved = new AtomicBoolean();
     CompletableFuture<InetSocketAddress> own = new CompletableFuture<>();
     try (Swarm swarm =

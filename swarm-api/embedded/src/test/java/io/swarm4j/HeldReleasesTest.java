@@ -351,7 +351,7 @@ class HeldReleasesTest {
   }
 
   @Test
-  void aRotationIsNoRelease() {
+  void secretRotationRestartsTasksWithoutRunningTheReleaseJob() {
     sim.swarm().secrets().create(SecretSpec.of("key", "1"));
     services.create(job("migrate:1"));
     List<TaskId> old =
@@ -448,7 +448,7 @@ class HeldReleasesTest {
   }
 
   @Test
-  void promoteAndAbortSayWhyNothingIsHeld() {
+  void promoteAndAbortExplainWhyNoReleaseIsHeld() {
     start(web(UpdatePolicy.DEFAULT));
     assertThatThrownBy(() -> services.promote("web"))
         .isInstanceOf(ConflictException.class)
@@ -459,7 +459,7 @@ class HeldReleasesTest {
   }
 
   @Test
-  void whatHasNoMeaningIsRefused() {
+  void invalidReleaseSettingsAreRefusedWithTheirReasons() {
     services.create(ServiceSpec.of("db", "db:1"));
     ServiceSpec web = web(CANARY);
     Map<String, ServiceSpec> refused =

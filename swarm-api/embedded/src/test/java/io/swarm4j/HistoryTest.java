@@ -37,7 +37,7 @@ class HistoryTest {
   }
 
   @Test
-  void aMoveIsToldWithItsCause() {
+  void taskMoveIsRecordedWithItsCause() {
     sim.services().create(ServiceSpec.of("web", "nginx").withReplicas(3));
     sim.converged("web");
     sim.nodes().update("w1", spec -> spec.withAvailability(Availability.DRAIN));
@@ -52,7 +52,7 @@ class HistoryTest {
   }
 
   @Test
-  void aTaskThatReplacesALostOneSaysSo() {
+  void replacementOfALostTaskIsRecordedWithItsCause() {
     sim.services().create(ServiceSpec.of("web", "nginx").withConstraint("node.role==worker"));
     sim.converged("web");
     String lost = sim.host(sim.running("web").get(0));
@@ -71,7 +71,7 @@ class HistoryTest {
   }
 
   @Test
-  void theSwarmIsShownAsItWas() {
+  void viewAtAPastRevisionEqualsTheStateOfThatTime() {
     sim.services().create(ServiceSpec.of("web", "nginx").withReplicas(3));
     sim.services().create(ServiceSpec.of("db", "postgres"));
     sim.converged("web");
@@ -93,7 +93,7 @@ class HistoryTest {
   }
 
   @Test
-  void everyStateComesBackAsItWasAfterManyUpdates() {
+  void everyPastStateCanBeReconstructedAfterManyUpdates() {
     specify(
         // A small budget makes the history compact itself sooner.
         spec -> spec.withHistoryBytes(100_000));
@@ -119,7 +119,7 @@ class HistoryTest {
   }
 
   @Test
-  void aUserIsNamedForWhatFollowsFromTheRequest() {
+  void historyNamesTheUserInARequestAndInItsConsequences() {
     sim.swarm.as("ann", () -> sim.services().create(ServiceSpec.of("web", "nginx")));
     sim.converged("web");
     String node = sim.host(sim.running("web").get(0));
@@ -138,7 +138,7 @@ class HistoryTest {
   }
 
   @Test
-  void aPartOfTheHistoryIsToldAsInTheWhole() {
+  void historyFilteredByObjectOrTimeAgreesWithTheFullHistory() {
     sim.services().create(ServiceSpec.of("web", "nginx").withReplicas(3));
     sim.converged("web");
     sim.swarm.as("bob", () -> sim.nodes().drain("w1", LONG));
@@ -187,7 +187,7 @@ class HistoryTest {
   }
 
   @Test
-  void valuesOfVariablesAreNeverTold() {
+  void historyHidesVariableValuesAndRegistryLogins() {
     sim.services()
         .create(
             ServiceSpec.of("web", "nginx")

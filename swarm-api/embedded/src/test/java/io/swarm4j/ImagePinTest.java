@@ -100,7 +100,7 @@ class ImagePinTest {
   }
 
   @Test
-  void whoAsksForAChangeIsNamedThoughTheRegistryTakesItsTime() {
+  void historyNamesTheActorOfAnUpdateThatWaitedForTheRegistry() {
     services.create(web());
     ready = new CompletableFuture<>();
     CompletionStage<Service> change =
@@ -140,7 +140,7 @@ class ImagePinTest {
   }
 
   @Test
-  void whatIsStoredAsGivenKeepsItsTag() {
+  void serviceCreatedAsGivenKeepsItsTagWithoutADigest() {
     services.asGiven().create(web());
 
     assertThat(image()).isEqualTo("team/app:1");

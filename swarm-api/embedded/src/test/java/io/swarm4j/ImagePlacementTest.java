@@ -100,7 +100,7 @@ class ImagePlacementTest {
   }
 
   @Test
-  void aTaskWaitsForTheNodeWithItsImageAndSaysSo() {
+  void taskWaitsForANodeWithItsImageAndExplainsTheWait() {
     sim.nodes().availability("w1", Availability.DRAIN);
     sim.services().create(spec("replicated", "orders"));
 

@@ -79,7 +79,7 @@ class JobsTest {
   }
 
   @Test
-  void aJobThatFailsForGoodSaysSo() {
+  void awaitReportsAPermanentlyFailedJobWithItsExitCode() {
     taking(Duration.ofSeconds(1), 3);
     RestartPolicy never = RestartPolicy.DEFAULT.withCondition(RestartPolicy.RestartCondition.NONE);
     ServiceSpec spec = job(1, 1, null);

@@ -96,7 +96,7 @@ class KnownImagesTest {
   }
 
   @Test
-  void nothingIsSaidOfImagesThatAreNotRegistered() {
+  void callbackProbeOfAnUnregisteredImageIsNotRefused() {
     create("unheard-of", spec -> spec.withHealth(check(new Probe.Callback("db"))));
 
     assertThat(swarm.services().list()).hasSize(1);

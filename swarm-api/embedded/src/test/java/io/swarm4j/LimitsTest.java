@@ -93,7 +93,7 @@ class LimitsTest {
   }
 
   @Test
-  void dependenciesAreCountedBeforeTheyAreLookedUp() {
+  void dependencyLimitIsCheckedBeforeDependenciesAreResolved() {
     refused(
         WEB.withTask(
             WEB.task().withDependsOn(list(1001, i -> new Dependency("other" + i, null, false)))),

@@ -174,7 +174,7 @@ class LogsTest {
 
   @Test
   @Feature("L05")
-  void aTaskThatFailsSaysWhyInItsOutput() {
+  void outputOfAFailedTaskContainsItsErrorMessage() {
     swarm
         .services()
         .create(
@@ -197,7 +197,7 @@ class LogsTest {
 
   @Test
   @Feature("L06")
-  void outputGoesWithItsTask() {
+  void logsOfADeletedTaskAreNoLongerReturned() {
     deploy(ServiceSpec.of("web", "greeter"));
     Task old = swarm.services().tasks("web").get(0);
     swarm.services().scale("web", 0);
@@ -243,7 +243,7 @@ class LogsTest {
   }
 
   @Test
-  void whatIsMissingIsNamedAndTheRestComesNevertheless() {
+  void unreachableNodeIsReportedAsAGapAndOtherLogsAreStillReturned() {
     deploy(ServiceSpec.of("web", "greeter").withReplicas(3));
     readAtLeast(6, "web", LogQuery.ALL);
     swarm.nodes().halt("w1");
@@ -285,7 +285,7 @@ class LogsTest {
   }
 
   @Test
-  void oneTaskAndAWholeStackAreReadInTheSameWay() {
+  void logsCanBeReadForASingleTaskAndForAWholeStack() {
     deploy(
         ServiceSpec.of("shop_web", "greeter")
             .withLabels(java.util.Map.of("com.docker.stack.namespace", "shop")));

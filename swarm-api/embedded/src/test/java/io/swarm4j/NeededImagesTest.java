@@ -74,7 +74,7 @@ class NeededImagesTest {
   }
 
   @Test
-  void nodesCheckTheImagesOfNewScopesUnlessThePolicySaysOtherwise() {
+  void imageCheckIsOnForNewScopesUnlessTheirPolicyDisablesIt() {
     deploy(root, "default");
     deploy(acme, "new-scope");
     root.scopes().setPolicy("acme", ScopePolicy.NONE.withChecksImages(false));

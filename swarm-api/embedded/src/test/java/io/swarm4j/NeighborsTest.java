@@ -54,7 +54,7 @@ class NeighborsTest {
   }
 
   @Test
-  void aWishMovesNoTask() {
+  void addingASoftAffinityMovesNoTask() {
     services.create(ServiceSpec.of("db", "db"));
     services.create(ServiceSpec.of("web", "web").withReplicas(3));
     sim.converged("web");
@@ -82,7 +82,7 @@ class NeighborsTest {
   }
 
   @Test
-  void aPlanSaysWhyATaskWouldWaitForItsNeighbor() {
+  void planExplainsThatATaskWouldWaitForItsNeighbor() {
     ServicePlan plan =
         services.plan(ServiceSpec.of("web", "web").withAffinity(Affinity.near("db")));
 

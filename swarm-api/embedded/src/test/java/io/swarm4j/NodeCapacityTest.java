@@ -93,7 +93,7 @@ class NodeCapacityTest {
   }
 
   @Test
-  void whatIsReservedForTheSystemIsNotForTasks() {
+  void memoryReservedForTheSystemIsNotAvailableToTasks() {
     long memory = has("w1").memoryBytes();
     label("w1", NodeLabels.RESERVED_MEMORY, "1g");
     ServiceSpec exact = reserving("exact", 0, memory - GIB).withConstraint("node.hostname==w1");

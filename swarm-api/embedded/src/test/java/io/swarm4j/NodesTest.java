@@ -57,7 +57,7 @@ class NodesTest {
   }
 
   @Test
-  void aNodesAccountSaysWhatIsWantedWhatIsAndWhy() {
+  void nodeExplanationStatesDesiredAndActualStateAndTheReason() {
     services.create(ServiceSpec.of("web", "nginx").withReplicas(3));
     sim.converged("web");
     assertThat(nodes.explain("w1").toString())
@@ -87,7 +87,7 @@ class NodesTest {
 
   @Test
   @Feature({"D06", "D18"})
-  void theTasksOfANodeAreThoseThatItRuns() {
+  void tasksOfANodeListsOnlyTasksOnThatNode() {
     services.create(ServiceSpec.of("web", "nginx").withReplicas(6));
     sim.converged("web");
 

@@ -60,7 +60,7 @@ class NoisyTenantTest {
         "image: crashes, deploy: {mode: global, restart_policy: {delay: 0s}}",
         "image: crashes, deploy: {mode: replicated-job, replicas: 4, restart_policy: {delay: 0s}}"
       })
-  void aCrashLoopBacksOffAndSaysSo(String service) {
+  void crashLoopBacksOffAndIsReportedAsTheTasksReason(String service) {
     deploy(service);
     sim.pass(Duration.ofMillis(50));
     assertQuietDeploys();

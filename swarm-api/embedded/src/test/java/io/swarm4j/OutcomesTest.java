@@ -62,7 +62,7 @@ class OutcomesTest {
   }
 
   @Test
-  void codeThatFailsAtOnceIsToldFromCodeThatRuns() {
+  void awaitDistinguishesATaskThatFailsImmediatelyFromARunningTask() {
     assertThat(outcome(ServiceSpec.of("broken", "broken"), ofSeconds(12)))
         .isInstanceOf(TimedOut.class)
         .asString()
@@ -73,7 +73,7 @@ class OutcomesTest {
   }
 
   @Test
-  void aServiceWhoseCodeReturnsAtOnceIsToldToKeepRunning() {
+  void outcomeSuggestsAwaitStopIfTheTasksCodeReturnsImmediately() {
     assertThat(outcome(ServiceSpec.of("returns", "returns"), ofSeconds(12)))
         .isInstanceOf(TimedOut.class)
         .asString()
@@ -103,7 +103,7 @@ class OutcomesTest {
   }
 
   @Test
-  void whoWaitsForWhatWasGivenUpIsToldAtOnce() {
+  void awaitReturnsPausedImmediatelyIfTheServiceWillNotRestart() {
     services.create(
         restarting("flaky", RestartPolicy.builder().maxAttempts(2).delay(ofSeconds(1)).build()));
     services.create(
@@ -135,7 +135,7 @@ class OutcomesTest {
   }
 
   @Test
-  void aServiceThatNoNodeTakesNamesWhatIsMissing() {
+  void outcomeOfAnUnschedulableServiceNamesTheUnmetRequirement() {
     ServiceSpec big = ServiceSpec.of("big", "big").withReplicas(3);
     ServiceSpec agent = ServiceSpec.of("agent", "agent").withMode(new ServiceMode.Global());
     ServiceSpec ssd =
@@ -204,7 +204,7 @@ class OutcomesTest {
   }
 
   @Test
-  void noReplicasAreWhatASpecWithoutReplicasAsksFor() {
+  void serviceWithZeroReplicasIsConverged() {
     assertThat(outcome(ServiceSpec.of("web", "web").withReplicas(0), ofSeconds(1)))
         .isInstanceOfSatisfying(Converged.class, done -> assertThat(done.tasks()).isZero());
   }
@@ -230,7 +230,7 @@ class OutcomesTest {
   }
 
   @Test
-  void whoWaitsWhileANodeIsDrainedIsToldWhenAllRunElsewhere() {
+  void awaitDuringADrainReturnsWhenAllTasksRunOnOtherNodes() {
     services.create(ServiceSpec.of("web", "web").withReplicas(6));
     services.awaitConverged("web", ofSeconds(10));
 
@@ -243,7 +243,7 @@ class OutcomesTest {
   }
 
   @Test
-  void aTaskCountsOnlyOnceANewLeaderHasHeardOfItsNode() {
+  void taskCountsAsRunningOnlyAfterItsNodeReportsToTheNewLeader() {
     try (SimulatedSwarm three = SimulatedSwarm.builder().managers(3).start()) {
       Services all = three.swarm().services();
       all.create(ServiceSpec.of("web", "web").withReplicas(3));
@@ -261,7 +261,7 @@ class OutcomesTest {
   }
 
   @Test
-  void whoWaitsFollowsTheSpecThatSomebodyElsePutsInForce() {
+  void awaitFollowsASpecThatIsUpdatedDuringTheWait() {
     services.create(restarting("flaky", RestartPolicy.DEFAULT));
     CompletableFuture<Convergence> waiting =
         services.awaitAsync("flaky", ofMinutes(5)).toCompletableFuture();
@@ -282,7 +282,7 @@ class OutcomesTest {
   }
 
   @Test
-  void whoWaitsIsToldThatTheSwarmIsClosed() {
+  void pendingAwaitsFailWhenTheSwarmIsClosed() {
     services.create(ServiceSpec.of("web", "web"));
     CompletableFuture<Convergence> waiting =
         services.awaitAsync("web", ofMinutes(5)).toCompletableFuture();
@@ -300,7 +300,7 @@ class OutcomesTest {
   }
 
   @Test
-  void anAccountTellsWhatIsWantedWhatIsAndWhy() {
+  void serviceExplanationStatesDesiredAndActualStateAndProblems() {
     services.create(ServiceSpec.of("web", "web").withReplicas(2));
     services.awaitConverged("web", ofSeconds(10));
 
@@ -327,7 +327,7 @@ class OutcomesTest {
   }
 
   @Test
-  void aTasksAccountTellsWhatIsWantedWhatIsAndWhy() {
+  void taskExplanationStatesDesiredAndActualStateAndTheReason() {
     ServiceSpec spec = ServiceSpec.of("late", "web");
     services.create(
         spec.withTask(spec.task().withPlacement(Placement.constrained("node.labels.x==y"))));

@@ -53,7 +53,7 @@ class PriorityTest {
   }
 
   @Test
-  void aTaskOfHigherPriorityTakesThePlaceOfALowerOneThatSaysSo() {
+  void higherPriorityTaskPreemptsALowerOneWhoseStatusNamesTheCause() {
     run(spec("batch", 0.5, 6, 0));
 
     services.create(spec("web", 0.5, 1, 10));
@@ -82,7 +82,7 @@ class PriorityTest {
   }
 
   @Test
-  void theFewestAndLowestEnd() {
+  void preemptionStopsTheFewestTasksOfTheLowestPriority() {
     run(spec("small", 0.25, 4, 0).withConstraint("node.hostname==w1"));
     run(spec("large", 1, 1, 3).withConstraint("node.hostname==w2"));
     run(spec("low", 1, 1, 1).withConstraint("node.hostname==m1"));
@@ -98,7 +98,7 @@ class PriorityTest {
 
   @ParameterizedTest
   @CsvSource({"true, 1", "true, 2", "false, 1", "false, 2"})
-  void theSuccessorsOfThoseThatMakeRoomDoNotTakeItBack(boolean global, int victims) {
+  void replacementsOfPreemptedTasksDoNotTakeTheFreedRoom(boolean global, int victims) {
     for (int i = 0; i < victims; i++) {
       ServiceSpec low = spec("low" + i, 0.5, 1, 0).withConstraint("node.hostname==w1");
       run(global ? low.withMode(new ServiceMode.Global()) : low);
@@ -141,7 +141,7 @@ class PriorityTest {
   }
 
   @Test
-  void nobodyEndsWhomTheWaitingTaskMustBeNear() {
+  void taskRequiredByTheWaitingTasksAffinityIsNotPreempted() {
     run(spec("cache", 1, 1, 0));
 
     services.create(spec("web", 0.5, 1, 10).withAffinity(Affinity.near("cache")));
@@ -174,7 +174,7 @@ class PriorityTest {
   }
 
   @Test
-  void theMostImportantOfThoseThatWaitComesFirst() {
+  void waitingTaskWithTheHighestPriorityIsPlacedFirst() {
     run(spec("full", 1, 3, 0).withLabels(Map.of("swarm4j.moves.max-missing", "0")));
     for (int priority : new int[] {1, 3, 2}) {
       services.create(spec("p" + priority, 1, 1, priority));

@@ -84,7 +84,7 @@ class PublishedPortsTest {
   }
 
   @Test
-  void aNodePrefersItsOwnTasksWhereTheServiceSaysSo() throws IOException {
+  void nodePrefersItsOwnTasksWithTheSameNodeFirstLabel() throws IOException {
     run(
         published("web", "name")
             .withReplicas(2)
@@ -117,7 +117,7 @@ class PublishedPortsTest {
 
   @Test
   @Feature({"H04", "H05"})
-  void theIngressNetworkIsThereFromTheStart() {
+  void ingressNetworkExistsFromTheStart() {
     Network ingress = swarm.networks().get("ingress");
 
     assertThat(ingress.spec().ingress()).isTrue();
@@ -160,7 +160,7 @@ class PublishedPortsTest {
   }
 
   @Test
-  void aPortIsOpenOnTheInterfaceItNamesAndTellsOfOneThatIsNotThere() throws IOException {
+  void portOpensOnlyOnItsNamedInterfaceAndAMissingInterfaceIsReported() throws IOException {
     String loopback =
         NetworkInterface.getByInetAddress(InetAddress.getByName("127.0.0.1")).getName();
     run(published("web", "name").withEndpoint(EndpointSpec.publish(bound(7002, loopback))));

@@ -69,7 +69,7 @@ class QuotaGateTest {
   }
 
   @Test
-  void theMendedJobOfAFailedReleaseRunsWithinTheQuota() {
+  void fixedJobOfAFailedReleaseRunsWithinTheQuota() {
     deploy("web: {image: 'shop:1'}");
     deploy(
         "web: {image: 'shop:2', deploy: {update_config: {x-hold: {before: [migrate]}}}}",
@@ -93,7 +93,7 @@ class QuotaGateTest {
   }
 
   @Test
-  void aTaskSaysThatItWaitsAndStartsWhenTheQuotaIsRaised() {
+  void taskExplainsItsWaitForTheQuotaAndStartsWhenTheQuotaIsRaised() {
     deploy("import: {image: import, deploy: {replicas: 4, " + JOB + "}}");
     acme.jobs().run("s_import", Map.of());
     deploy("import: {image: import, deploy: {replicas: 1, " + JOB + "}}");

@@ -64,7 +64,7 @@ class RebalanceTest {
   }
 
   @Test
-  void aPlanTellsWhatMovesAndIsRefusedOnceOtherTasksWouldMove() {
+  void planListsTheMovesAndIsRefusedOnceOtherTasksWouldMove() {
     run(ServiceSpec.of("web", "web").withReplicas(6));
     assertThat(sim.swarm.rebalance().plan()).hasToString("no task would move");
     sim.nodes().availability("w3", Availability.ACTIVE);
@@ -187,7 +187,7 @@ class RebalanceTest {
   }
 
   @Test
-  void itWaitsForAnUpdateAndSaysSo() {
+  void rebalancingWaitsForARollOutAndReportsTheWait() {
     run(
         ServiceSpec.of("web", "web:1")
             .withReplicas(6)
@@ -206,7 +206,7 @@ class RebalanceTest {
   }
 
   @Test
-  void oneThatIsCancelledLeavesEachTaskWhereItIs() {
+  void cancelledRebalancingLeavesEachTaskOnItsNode() {
     sim.behave("web", SimulatedImage.builder().prepareDelay(Duration.ofSeconds(30)).build());
     run(ServiceSpec.of("web", "web").withReplicas(8));
     sim.nodes().availability("w3", Availability.ACTIVE);
@@ -251,7 +251,7 @@ class RebalanceTest {
   }
 
   @Test
-  void aNewLeaderGoesOnWithTheMovesThatAreUnderWay() {
+  void newLeaderContinuesMovesInProgress() {
     SimulatedImage slow = SimulatedImage.builder().prepareDelay(Duration.ofSeconds(20)).build();
     try (SimulatedCluster cluster =
         SimulatedCluster.start(

@@ -70,7 +70,7 @@ class RecordsTest {
   }
 
   @Test
-  void aWatchReportsWhatExistsAndThenEachChange() throws Exception {
+  void watchReportsExistingRecordsAndThenEachChange() throws Exception {
     apps.put("shop", "1");
     List<String> seen = new ArrayList<>();
     AutoCloseable watch = apps.watch((name, value) -> seen.add(name + "=" + value.orElse("gone")));
@@ -110,7 +110,7 @@ class RecordsTest {
   }
 
   @Test
-  void whatIsAboveALimitIsRefusedAndTheOldValueStays() {
+  void oversizedValuesAndInvalidNamesAreRefusedAndTheOldValueIsKept() {
     apps.put("shop", "x".repeat(65_536));
 
     assertThatThrownBy(() -> apps.put("shop", "y".repeat(65_537)))

@@ -39,7 +39,7 @@ class RemovalWithLostNodeTest {
 
   @ParameterizedTest(name = "{0} s after the loss")
   @ValueSource(ints = {0, 60})
-  void itsPortIsFreeForItsSuccessor(int seconds) {
+  void portOfARemovedServiceCanBeReusedWhileANodeIsLost(int seconds) {
     sim.pass(Duration.ofSeconds(seconds));
 
     sim.services().remove("web");
@@ -52,7 +52,7 @@ class RemovalWithLostNodeTest {
 
   @ParameterizedTest(name = "{0} s after the loss")
   @ValueSource(ints = {0, 60})
-  void itsNetworkCanBeRemoved(int seconds) {
+  void networkOfARemovedServiceCanBeRemovedWhileANodeIsLost(int seconds) {
     sim.pass(Duration.ofSeconds(seconds));
 
     sim.services().remove("web");
@@ -64,7 +64,7 @@ class RemovalWithLostNodeTest {
   }
 
   @Test
-  void aServiceThatIsOnlyScaledDownStillKnowsWhatMayRunThere() {
+  void serviceScaledToZeroKeepsItsTaskOnTheLostNode() {
     sim.pass(LONG);
 
     sim.services().scale("web", 0);

@@ -147,7 +147,7 @@ class ReportedProblemsTest {
   }
 
   @Test
-  void aCallSaysWhyItsTaskHasNoNode() {
+  void timedOutCallExplainsWhyItsTaskHasNoNode() {
     swarm.services().create(JOB.withConstraint("node.labels.gpu==yes"));
 
     assertThatThrownBy(() -> swarm.jobs().call("job", Map.of(), WAIT))
@@ -155,7 +155,7 @@ class ReportedProblemsTest {
   }
 
   @Test
-  void theWaitsForTasksToLeaveNameThoseThatRemain() {
+  void timedOutDrainAndStackRemovalNameTheRemainingTasks() {
     String text = "services: {web: {image: stubborn, stop_grace_period: 1h}}";
     swarm.stacks().deployText(text, ComposeOptions.of("shop"));
     sim.awaitConverged("shop_web");

@@ -297,7 +297,7 @@ class RestrictedTest {
   }
 
   @Test
-  void itSaysThatItCannotIsolateWhatIsNoContainer() {
+  void profileRefusesRuntimesThatItCannotIsolateUnlessAnyRuntimeIsAllowed() {
     Swarm acme = scope(Admission.restricted());
 
     assertThatThrownBy(() -> acme.services().create(WEB.withImage("billing")))
@@ -332,7 +332,7 @@ class RestrictedTest {
   }
 
   @Test
-  void aLaterLinkCannotAddWhatTheProfileRefuses() {
+  void laterHookCannotAddASettingThatTheProfileRefuses() {
     Swarm acme =
         scope(
             Admission.restricted(),
@@ -342,7 +342,7 @@ class RestrictedTest {
   }
 
   @Test
-  void whatIsOlderThanTheProfileCanShrinkOrConformButNotGrowRunOrComeBack() {
+  void preexistingServiceMayShrinkOrConformButNotGrowRunOrRollBack() {
     AtomicBoolean enforced = new AtomicBoolean();
     Swarm acme =
         scope(

@@ -115,7 +115,7 @@ class ScarcePlacesTest {
   }
 
   @Test
-  void anUpdateGoesOnWhenTheServiceArrivesThatItMustBeNear() {
+  void blockedUpdateResumesWhenTheServiceOfItsAffinityIsCreated() {
     create(WEB.withReplicas(2));
     update(spec -> spec.withAffinity(Affinity.near("cache")).withImage("web:2"));
     assertThat(web().updateStatus().message()).contains("no node has room");

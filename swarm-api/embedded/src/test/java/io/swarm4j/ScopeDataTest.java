@@ -81,7 +81,7 @@ class ScopeDataTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"label", "scope", "swarm"})
-  void aTaskWaitsForItsDataUntilTenantOrOperatorSayOtherwise(String where) {
+  void taskWaitsForItsDataUntilALabelOrPolicyAllowsItToMove(String where) {
     acme.services().create(db("node.role==worker"));
     assertThat(runs()).isTrue();
     root.nodes().halt(acme.volumes().get("data").hostname());

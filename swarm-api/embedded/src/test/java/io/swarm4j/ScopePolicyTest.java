@@ -129,7 +129,7 @@ class ScopePolicyTest {
   }
 
   @Test
-  void aTemplateCountsWithWhatItExpandsTo() {
+  void templateCountsTowardsTheSizeLimitWithItsExpandedSize() {
     acme.secrets().create(SecretSpec.of("key", "x".repeat(100_000)));
     Payload text = Payload.of("{{secret \"key\"}}".repeat(30));
     acme.configs().create(new ConfigSpec("many", Map.of(), text, true));
@@ -146,7 +146,7 @@ class ScopePolicyTest {
   }
 
   @Test
-  void aRefusalQuotesWhatTheTenantWrote() {
+  void refusalQuotesTheValuesThatTheTenantWrote() {
     String text =
         "services: {web: {image: a, logging: {driver: syslog}, ulimits: {nproc: 7}, networks: [host]}}\nnetworks: {host: {external: true}}";
     assertThatThrownBy(() -> acme.stacks().deployText(text, ComposeOptions.of("shop")))

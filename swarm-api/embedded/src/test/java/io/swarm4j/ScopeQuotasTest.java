@@ -186,7 +186,7 @@ class ScopeQuotasTest {
   }
 
   @Test
-  void oneExtraTaskOfAnUpdateIsFree() {
+  void oneExtraTaskOfAStartFirstUpdateDoesNotCountAgainstTheQuota() {
     Services acme = services(NONE.with(TASKS, 4));
     UpdatePolicy first = UpdatePolicy.builder().order(UpdatePolicy.UpdateOrder.START_FIRST).build();
     ServiceSpec full = WEB.withReplicas(4).withUpdate(first);

@@ -75,7 +75,7 @@ class ScopesTest {
   }
 
   @Test
-  void whatIsDerivedFromOneScopesViewDoesNotHoldForAnother() {
+  void viewsOfDifferentScopesDoNotShareServicesOrReferences() {
     assertThat(acme.view().sharesServicesAndNetworksWith(acme.view())).isTrue();
     assertThat(acme.view().sharesServicesAndNetworksWith(globex.view())).isFalse();
     assertThat(acme.view().referencesOnly().sharesReferencesWith(acme.view())).isTrue();

@@ -76,7 +76,7 @@ class SecretScenariosTest {
 
   @Test
   @Feature({"O01", "SC-160"})
-  void aPasswordInAVariableReachesTheTaskAndShowsToWhoeverInspectsTheService() {
+  void passwordInAVariableReachesTheTaskAndIsVisibleInTheServiceSpec() {
     deploy(
         """
         services:

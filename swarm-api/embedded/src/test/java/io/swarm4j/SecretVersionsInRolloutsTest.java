@@ -64,7 +64,7 @@ class SecretVersionsInRolloutsTest extends Payroll {
   }
 
   @Test
-  void tasksThatRestartForNewVersionsDoSoOnceTheirReleaseIsInForceAgain() {
+  void tasksRestartForANewSecretVersionOnlyAfterARollbackToTheirRelease() {
     useAndFailToReplace(ChangePolicy.RESTART);
     sim.swarm.secrets().addVersion(SecretSpec.of("key", "new"));
     sim.pass(SimSwarm.LONG);

@@ -232,7 +232,7 @@ class SecretsTest {
 
   @Test
   @Feature("O08")
-  void whatIsAbsentIsNamedAllAtOnceAndNothingIsStored() {
+  void allMissingReferencesAreReportedTogetherAndNothingIsStored() {
     ServiceSpec spec =
         service(
             "web",
@@ -282,7 +282,7 @@ class SecretsTest {
 
   @Test
   @Feature({"O12", "O13"})
-  void whatIsInUseStaysAndTheErrorNamesTheUsers() {
+  void secretInUseCannotBeRemovedAndTheErrorNamesItsServices() {
     swarm.secrets().create(SecretSpec.of("pass", "swordfish"));
     deploy(using("web", SecretReference.of("pass")));
     deploy(using("api", SecretReference.of("pass")));
@@ -323,7 +323,7 @@ class SecretsTest {
 
   @Test
   @Feature("O14")
-  void newVersionsReachTasksAsTheirReferencesSay() {
+  void newVersionsReachTasksAccordingToTheirChangePolicy() {
     swarm.secrets().create(SecretSpec.of("pass", "one"));
     deploy(using("kept", granted("pass", "pass", ChangePolicy.NONE)));
     deploy(using("pinned", granted("pass@1", "pass", ChangePolicy.RESTART)));
@@ -352,7 +352,7 @@ class SecretsTest {
   }
 
   @Test
-  void aSignalledTaskIsToldAfterItsFileHasChanged() throws Exception {
+  void taskIsSignalledAfterItsSecretFileHasChanged() throws Exception {
     swarm.secrets().create(SecretSpec.of("pass", "one"));
     deploy(
         service(
@@ -370,7 +370,7 @@ class SecretsTest {
   }
 
   @Test
-  void rotationBringsTheNewVersionToEverybodyAndTellsWhoConfirmed() {
+  void rotationDeliversTheNewVersionToAllUsersAndListsTheirTasks() {
     swarm.secrets().create(SecretSpec.of("pass", "one"));
     deploy(using("kept", granted("pass", "pass", ChangePolicy.NONE)).withReplicas(2));
     deploy(using("pinned", granted("pass@1", "pass", ChangePolicy.NONE)));

@@ -103,7 +103,7 @@ class ServicePlanTest {
   }
 
   @Test
-  void aPlanThatNoNodeCanCarryOutSaysWhy() {
+  void planThatNoNodeCanRunExplainsTheConstraint() {
     started(WEB);
     ServiceSpec present = services.get("web").spec();
 
@@ -154,7 +154,7 @@ class ServicePlanTest {
   }
 
   @Test
-  void aPlanIsOnlyAppliedToWhatItWasMadeFor() {
+  void planIsRefusedIfTheServiceHasChangedSinceItWasMade() {
     ServicePlan create = services.plan(WEB);
     started(WEB);
     assertThatThrownBy(() -> services.apply(create)).isInstanceOf(ConflictException.class);
@@ -167,7 +167,7 @@ class ServicePlanTest {
   }
 
   @Test
-  void whatIsUnderWayGoesOnInAPlanAsItWould() {
+  void planDuringARollOutReplacesAllTasksWithoutExecutingAnyStep() {
     started(WEB.withUpdate(UpdatePolicy.DEFAULT.with(it -> it.delay(seconds(60)))));
     services.update("web", spec -> image(spec, "web:2"));
     sim.pass(seconds(1));

@@ -37,7 +37,7 @@ class ServicesTest {
 
   @Test
   @Feature({"E01", "E02", "E03", "E04", "E14"})
-  void creationGivesAnIdAndOneReplicatedTaskUnlessSaidOtherwise() {
+  void createdServiceGetsAnIdAndOneReplicaByDefault() {
     Service web = services.create(ServiceSpec.of("web", "nginx:1.27"));
 
     assertThat(web.id().toString()).hasSize(25);
@@ -81,7 +81,7 @@ class ServicesTest {
   }
 
   @Test
-  void replicasThatNobodyCanHaveMeantAreRefused() {
+  void replicaCountAboveTheSwarmsLimitIsRefused() {
     services.create(ServiceSpec.of("web", "nginx").withReplicas(3));
     Cluster cluster = sim.swarm.view().cluster();
     sim.swarm.update(cluster.meta().version(), cluster.spec().withReplicaLimit(2));
@@ -222,7 +222,7 @@ class ServicesTest {
 
   @Test
   @Feature({"F04", "F07", "F08", "F19"})
-  void aServiceCountsItsTasksAndATaskTellsWhatItIsAndShallBeAndSinceWhen() {
+  void runningCountAndTaskStatesAndAgesAreReportedAfterACrash() {
     services.create(ServiceSpec.of("web", "nginx").withReplicas(3));
     sim.converged("web");
     sim.pass(Duration.ofSeconds(48));

@@ -44,7 +44,7 @@ class SeveralRuntimesTest {
   }
 
   @Test
-  void anImageThatNoRuntimeHasIsRejectedWithThoseThatExist() {
+  void errorForAnUnknownImageListsTheImagesOfAllRuntimes() {
     try (Swarm swarm = twoRuntimes("typo").start()) {
       ServiceSpec spec = ServiceSpec.of("app", "ordres");
       swarm

@@ -54,7 +54,7 @@ class SimulatedSwarmTest {
   }
 
   @Test
-  void requestsGoOnAfterTheLeaderIsLost() {
+  void requestsSucceedAfterTheLeaderIsLost() {
     deploy(2);
     String old = sim.cluster().leaderName();
     sim.faults().now(InjectedFault.leaderLoss());
@@ -66,7 +66,7 @@ class SimulatedSwarmTest {
   }
 
   @Test
-  void aWatchGoesOnAtTheNextLeaderWithoutAGap() throws Exception {
+  void watchContinuesAtTheNextLeaderWithoutAGap() throws Exception {
     List<Long> revisions = new ArrayList<>();
     AutoCloseable watch =
         swarm.watch(
@@ -108,7 +108,7 @@ class SimulatedSwarmTest {
   }
 
   @Test
-  void whatANewLeaderHasNotHeardOfDoesNotCountAsRunning() {
+  void tasksOnANodeUnknownToTheNewLeaderDoNotCountAsRunning() {
     deploy(9);
 
     sim.faults().now(InjectedFault.muteness("w1"));
@@ -123,7 +123,7 @@ class SimulatedSwarmTest {
   }
 
   @Test
-  void aMuteWorkerIsTakenForDeadThoughItHears() {
+  void workerThatCanReceiveButNotSendIsMarkedDown() {
     sim.faults().now(InjectedFault.muteness("w2"));
 
     assertThat(swarm.await(view -> state("w2") == NodeState.DOWN, Duration.ofMinutes(1))).isTrue();
@@ -168,7 +168,7 @@ class SimulatedSwarmTest {
   }
 
   @Test
-  void imagesBehaveAsTheyAreTold() {
+  void simulatedImageConfiguredToExitIsRestartedRepeatedly() {
     try (SimulatedSwarm other =
         SimulatedSwarm.builder()
             .image("batch", SimulatedImage.exits(Duration.ofSeconds(30), 1))

@@ -114,7 +114,7 @@ class StackOwnershipTest {
   }
 
   @Test
-  void aStackThatWasNotReadFromAFileOwnsWhatItMakes() {
+  void stackBuiltInCodeOwnsTheServicesThatItCreates() {
     Stack stack =
         new Stack(
             "shop",

@@ -75,7 +75,7 @@ class StacksTest {
 
   @Test
   @Feature({"M02", "M22", "M23"})
-  void theSameCommandUpdatesAndTouchesOnlyWhatChanged() {
+  void redeploymentUpdatesOnlyTheChangedServices() {
     stacks.deploy(read("apis", TWO_TIERS));
     stacks.awaitConverged("apis", LONG);
     List<TaskId> balance = ids("apis_balance");
@@ -126,7 +126,7 @@ class StacksTest {
   }
 
   @Test
-  void aStackThatIsDeployedAgainDuringItsRemovalKeepsWhatItNeeds() {
+  void stackRedeployedDuringItsRemovalKeepsItsNetworksAndConfigs() {
     String text =
         """
         services: {web: {image: nginx, networks: [back], configs: [page]}}
@@ -149,7 +149,7 @@ class StacksTest {
   }
 
   @Test
-  void removalLeavesWhatOtherStacksUseUntilTheyAreGone() {
+  void removalKeepsNetworksAndConfigsThatOtherStacksUse() {
     stacks.deploy(
         read(
             "base",
@@ -181,7 +181,7 @@ class StacksTest {
   }
 
   @Test
-  void removalLeavesWhatAnUpdateThatFailedMayGoBackTo() {
+  void removalKeepsObjectsNeededToRollBackAFailedUpdate() {
     stacks.deploy(
         read(
             "base",
@@ -275,7 +275,7 @@ class StacksTest {
   }
 
   @Test
-  void allThatIsWrongWithAFileAndWithItsPlaceInTheSwarmIsToldAtOnce(@TempDir Path folder)
+  void fileErrorsAndSwarmValidationErrorsAreReportedTogether(@TempDir Path folder)
       throws IOException {
     Path file = folder.resolve("shop.yml");
     Files.writeString(
@@ -367,7 +367,7 @@ class StacksTest {
   }
 
   @Test
-  void aPlacementThatNamesWhatDoesNotExistIsAWarningAsLongAsItIsDeployed() {
+  void placementNamingAnUnknownServiceOrAttributeWarnsOnEachDeployment() {
     stacks.deploy(read("a", "services: {web: {image: nginx}}"));
     String near = "services: {web: {image: nginx, deploy: {x-swarm4j: {near: [db]}}}}";
 
@@ -386,7 +386,7 @@ class StacksTest {
   }
 
   @Test
-  void aNetworkThatIsThereWithOtherSettingsIsRefusedAndNothingIsDone() {
+  void existingNetworkWithOtherSettingsFailsTheDeploymentWithoutChanges() {
     stacks.deploy(read("apis", TWO_TIERS));
     String other =
         TWO_TIERS.replace("swarmgs/customer", "swarmgs/customer:2")
@@ -445,7 +445,7 @@ class StacksTest {
   }
 
   @Test
-  void theTwinsDoTheSame() {
+  void asyncVariantsDeployAwaitAndRemoveAStack() {
     var done = stacks.deployAsync(read("apis", TWO_TIERS), Leftovers.KEEP).toCompletableFuture();
     sim.time.settle();
     assertThat(done.join().created()).hasSize(3);

@@ -111,7 +111,7 @@ class SteppingClocksTest {
 
   @ParameterizedTest
   @CsvSource({"m1, 3600", "m2, 3600", "m1, 25", "m2, 25", "m1, -3600", "m2, -3600"})
-  void oneWrongClockMakesNoRunEarlyOrDoubleWhileAManagerIsDown(String wrong, int seconds) {
+  void singleWrongClockCausesNoEarlyOrDuplicateRunWhileAManagerIsDown(String wrong, int seconds) {
     start(3);
     schedule("*/10 * * * * *");
     List<Instant> started = new ArrayList<>();

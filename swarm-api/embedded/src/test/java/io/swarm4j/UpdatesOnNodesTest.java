@@ -73,7 +73,7 @@ class UpdatesOnNodesTest extends Payroll {
   }
 
   @Test
-  void aCrashingTaskThatHadToWaitForRoomSaysWhenItStartsAgain() {
+  void crashingTaskThatWaitedForRoomReportsItsRestartDelay() {
     sim.behave("crash", SimulatedImage.exits(Duration.ofSeconds(3), 1));
     ServiceSpec spec = reserving(ServiceSpec.of("crash", "crash"), Resources.of(3, 0));
     services.create(

@@ -61,7 +61,7 @@ class UpdatesTest extends Payroll {
 
   @Test
   @Feature({"F04", "SC-086"})
-  void theNumberOfRunningTasksPassesThroughWhatLiesBetween() throws Exception {
+  void runningCountChangesOneTaskAtATimeDuringScalingAndUpdates() throws Exception {
     create(5, UpdatePolicy.DEFAULT);
     TreeSet<Integer> seen = new TreeSet<>();
     try (AutoCloseable watch = watched(seen)) {
@@ -188,7 +188,7 @@ class UpdatesTest extends Payroll {
 
   @Test
   @Feature({"J14", "J15", "SC-095"})
-  void theStatusTellsOfTheUpdateAndOfItsEndOneMonitorAfterTheLastTask() {
+  void updateStatusCompletesOneMonitorPeriodAfterTheLastTask() {
     create(2, UpdatePolicy.DEFAULT);
     assertThat(services.get("pay").updateStatus()).isNull();
 
@@ -283,7 +283,7 @@ class UpdatesTest extends Payroll {
 
   @Test
   @Feature({"J25", "N18"})
-  void onlyWhatConcernsTheTasksReplacesThem() {
+  void onlyChangesToTheTaskSpecReplaceTasks() {
     create(2, policy(it -> it.parallelism(0)));
     TaskId first = slot(1).get(0).id();
     services.update("pay", spec -> spec.withReplicas(3));
@@ -322,7 +322,7 @@ class UpdatesTest extends Payroll {
   }
 
   @Test
-  void anUpdateThatGoesOnAfterFailuresIsAlsoCompleteOnlyOneMonitorAfterTheLastTask() {
+  void updateWithFailureActionContinueAlsoWaitsForTheMonitorPeriod() {
     create(
         1, policy(it -> it.failureAction(FailureAction.CONTINUE).monitor(Duration.ofSeconds(20))));
 

@@ -252,7 +252,7 @@ class UsageTest {
 
   @ParameterizedTest
   @MethodSource("faults")
-  void totalsNeitherFallNorExceedWhatHappened(InjectedFault fault) {
+  void cpuTotalsNeverDecreaseOrExceedActualUsageUnderFaults(InjectedFault fault) {
     Instant begin = swarm.time().now();
     run(swarm, busy("web", 5));
     sim.faults().during(Duration.ofSeconds(20), Duration.ofSeconds(70), fault);

@@ -79,7 +79,7 @@ class ValidatedReadsTest {
 
   @ParameterizedTest
   @MethodSource("races")
-  void aTransactionAtALaggingFollowerDoesWhatItDoesAtTheLeader(Race race) throws Exception {
+  void transactionHasTheSameOutcomeAtALaggingFollowerAsAtTheLeader(Race race) throws Exception {
     assertThat(outcome(race, true)).isEqualTo(outcome(race, false));
   }
 

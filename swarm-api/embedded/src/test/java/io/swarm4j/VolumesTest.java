@@ -273,7 +273,7 @@ class VolumesTest {
     "halt, release",
     "drain, release"
   })
-  void aWaitingTaskIsFreed(String loss, String remedy) {
+  void taskWaitingForALostVolumeStartsAfterAPolicyChangeOrARelease(String loss, String remedy) {
     run(spec("db", "data", "prefers"));
     run(spec("db", "data", "requires"));
     String home = home("db");
@@ -324,7 +324,8 @@ class VolumesTest {
 
   @ParameterizedTest(name = "{0}, {1}")
   @CsvSource({"prefers, halt", "prefers, drain", "prefers, slow drain", "requires, removal"})
-  void aTaskThatStartsAwayFromItsDataSaysSo(String policy, String loss) {
+  void taskThatStartsWithoutItsVolumeDataIsReportedInExplanationsAndHistory(
+      String policy, String loss) {
     run(spec("db", "data", policy));
     String home = home("db");
     long before = sim.swarm.view().revision();

@@ -86,7 +86,7 @@ class WorkersTest {
   }
 
   @Test
-  void theHistorySaysThatAForcedRemovalHasSkippedALease() throws Exception {
+  void historyRecordsThatAForcedRemovalSkippedALease() throws Exception {
     try (Swarm swarm =
         swarm(Workers.builder().sharded("consume", 2, Lease::awaitEnd)).workers(1).start()) {
       swarm.services().awaitConverged("consume", LIMIT);
@@ -252,7 +252,7 @@ class WorkersTest {
   }
 
   @Test
-  void whatNoSwarmWouldAcceptIsRefusedAtOnce() {
+  void invalidWorkerDeclarationsAreRefusedImmediately() {
     refused(all -> all.singleton("my worker", Lease::awaitEnd), "my worker");
     refused(all -> all.singleton("Billing", Lease::awaitEnd), "no other worker");
     refused(all -> all.sharded("consume", 0, Lease::awaitEnd), "consume.count: '0'");
@@ -274,7 +274,7 @@ class WorkersTest {
   }
 
   @Test
-  void anOffsetIsAZone() {
+  void zoneOffsetOfAScheduleIsStoredAsAZoneId() {
     Workers workers =
         Workers.builder().scheduled("report", "@daily", ZoneOffset.ofHours(2), call -> {}).build();
 

@@ -93,7 +93,7 @@ class SwarmMetricsTest {
   }
 
   @Test
-  void usageIsToldByServiceAndScopeAndAScopeKeepsThatOfRemovedServices() {
+  void usageIsReportedByServiceAndScopeAndScopeTotalsKeepRemovedServices() {
     Swarm acme = sim.swarm.scopes().create("acme", ScopeQuota.NONE);
     ServiceSpec busy =
         ServiceSpec.of("web", "app")
@@ -116,7 +116,7 @@ class SwarmMetricsTest {
   }
 
   @Test
-  void whatALostNodeRanIsMissing() {
+  void tasksOfALostNodeAreNotCountedAsRunning() {
     create(ServiceSpec.of("web", "app").withReplicas(2).withConstraint("node.hostname==w1"));
     sim.converged("web");
 
@@ -288,7 +288,7 @@ class SwarmMetricsTest {
   }
 
   @Test
-  void theLeaderTellsOfItsCommits() {
+  void leaderReportsCommitAndElectionMetrics() {
     double before = value("swarm.commits");
 
     create(ServiceSpec.of("web", "app").withReplicas(1));

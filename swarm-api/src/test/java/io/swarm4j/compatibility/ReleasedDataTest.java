@@ -44,7 +44,7 @@ class ReleasedDataTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void anEmbeddedSwarmGoesOn(int managers) throws Exception {
+  void embeddedSwarmRunsOnTheDataOfAReleasedVersion(int managers) throws Exception {
     released.unpack("embedded-" + managers, directory);
     try (Swarm swarm =
         Swarm.builder()
@@ -75,7 +75,7 @@ class ReleasedDataTest {
   }
 
   @Test
-  void aManagerAndAWorkerGoOnAsProcesses() throws Exception {
+  void managerAndWorkerNodesRunOnTheDataOfAReleasedVersion() throws Exception {
     released.unpack("node", directory);
     Path first = onAnyPort(directory.resolve("m1"));
     try (SwarmNode manager = node(first, "m1").start()) {
@@ -101,7 +101,7 @@ class ReleasedDataTest {
   }
 
   @Test
-  void aLockedManagerGoesOnWithItsKey() throws Exception {
+  void lockedManagerOfAReleasedVersionUnlocksWithItsKey() throws Exception {
     released.unpack("locked", directory);
     onAnyPort(directory);
     try (SwarmNode manager = node(directory, "m1").start()) {

@@ -27,7 +27,8 @@ class ReleasedScopesTest {
 
   @ParameterizedTest
   @MethodSource("io.swarm4j.compatibility.Released#beforeLevel3")
-  void theFirstScopeRaisesTheLevelAndSeesNothingOfWhatWasThere(Released released) throws Exception {
+  void firstScopeRaisesTheFeatureLevelAndSeesNoExistingServices(Released released)
+      throws Exception {
     released.unpack("embedded-1", directory);
     try (Swarm swarm =
         Swarm.builder()

@@ -76,7 +76,7 @@ class StoredTypesTest {
   }
 
   @Test
-  void whatIsWrittenDownIsWhatTheCodeHas() throws IOException {
+  void recordedSchemaMatchesTheStoredTypesInTheCode() throws IOException {
     Schema today = written(TODAY);
     if (today.toText().equals(code.toText())) {
       return;

@@ -209,7 +209,7 @@ class EngineFaultsTest {
   }
 
   @Test
-  void whatTheEngineDoesNotRemoveIsToldByTheNodeUntilItIsGone() throws Exception {
+  void nodeReportsAStuckRemovalUntilTheContainerIsGone() throws Exception {
     try (Swarm swarm =
         Swarm.builder()
             .network(false)
@@ -253,7 +253,7 @@ class EngineFaultsTest {
   }
 
   @Test
-  void anEngineThatTakesNoSignalsIsToldByItsNodeThoughItAnswersOtherwise() throws Exception {
+  void nodeReportsTroubleIfTheEngineHangsOnlyOnSignals() throws Exception {
     CountDownLatch gate = new CountDownLatch(1);
     try (Swarm swarm =
         Swarm.builder()
@@ -292,7 +292,7 @@ class EngineFaultsTest {
   }
 
   @Test
-  void anAgentThatStartsAgainTakesOverWhatRunsThoughTheEngineRemovesNothing() throws Exception {
+  void restartedRuntimeRecoversContainersWhileTheEngineRefusesRemovals() throws Exception {
     refuseRemovals();
     DockerRuntime first = open(proxy.address());
     await(first.create(task()).prepare());
@@ -329,7 +329,7 @@ class EngineFaultsTest {
   }
 
   @Test
-  void anEngineThatDoesNotTellWhatRunsIsAnOutageUntilItDoes() throws Exception {
+  void engineThatFailsToListContainersCountsAsAnOutageUntilItRecovers() throws Exception {
     try (DockerRuntime first = open(proxy.address())) {
       await(first.create(task()).start());
       first.detach();
@@ -438,7 +438,7 @@ class EngineFaultsTest {
   }
 
   @Test
-  void whoWasAskedToEndHasEndedThoughTheEngineStillTidiesUp() throws Exception {
+  void stopCompletesWhileTheEngineIsStillCleaningUp() throws Exception {
     CountDownLatch tidied = new CountDownLatch(1);
     try (DockerRuntime runtime = open(proxy.address())) {
       Container container = started(runtime, ready());
@@ -453,7 +453,7 @@ class EngineFaultsTest {
   }
 
   @Test
-  void whoHasAPortOfTheHostHasEndedOnceTheEngineHasTakenItBack() throws Exception {
+  void stopOfAContainerWithAHostPortWaitsForTheEnginesCleanup() throws Exception {
     CountDownLatch tidied = new CountDownLatch(1);
     CountDownLatch asked = new CountDownLatch(1);
     try (DockerRuntime runtime =

@@ -166,7 +166,7 @@ class ImagePullTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 150, 300, 500})
-  void aPullThatIsCutOffGoesOn(int bytes) throws Exception {
+  void interruptedPullIsRetried(int bytes) throws Exception {
     String tag = registry + "/team/app:1";
     host.docker("rmi", tag);
     AtomicBoolean cut = new AtomicBoolean();
@@ -356,7 +356,7 @@ class ImagePullTest {
   }
 
   @Test
-  void askingForADigestTellsWhyThereIsNone() throws Exception {
+  void failedDigestLookupThrowsAnExceptionThatMatchesTheCause() throws Exception {
     try (EngineRegistry right = registry("right");
         EngineRegistry wrong = registry("wrong")) {
       assertThat(unresolved(wrong, registry + "/team/app:1"))
@@ -377,7 +377,7 @@ class ImagePullTest {
   }
 
   @Test
-  void wrongLoginUnknownTagAndADeadRegistryAreTold() throws Exception {
+  void wrongLoginUnknownTagAndUnreachableRegistryAreReported() throws Exception {
     String tag = registry + "/team/app:1";
     host.docker("rmi", tag);
     try (DockerRuntime wrong = open("wrong");

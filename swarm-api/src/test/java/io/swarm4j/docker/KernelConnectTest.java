@@ -120,7 +120,7 @@ class KernelConnectTest extends OnKernelPlane {
   }
 
   @Test
-  void aRunningContainerFindsTheSwarmsNamesBesideThoseOfItsEngineUntilItIsDisconnected() {
+  void connectedContainerResolvesSwarmAndEngineNamesUntilItIsDisconnected() {
     page("run -d --name proxy --hostname front --network local");
 
     ok("network connect --alias gate --ip 10.0.19.77 desk proxy");
@@ -186,7 +186,7 @@ class KernelConnectTest extends OnKernelPlane {
 
   /** Ansible and Watchtower do this with every container that they create. */
   @Test
-  void aContainerThatDoesNotRunLeavesANetworkThatItWasCreatedOnAndComesBack() {
+  void stoppedContainerCanLeaveAndRejoinTheNetworkThatItWasCreatedOn() {
     page("create --name proxy --hostname front --network desk --ip 10.0.19.77");
     ok("network disconnect desk proxy");
     ok("network connect --ip 10.0.19.77 --alias gate desk proxy");
@@ -212,7 +212,7 @@ class KernelConnectTest extends OnKernelPlane {
   }
 
   @Test
-  void aContainerIsFoundAtItsAddressOnTheOverlayWhileItRunsAndByThePresentName() {
+  void containerResolvesOnlyByItsCurrentNameAndOnlyWhileItRuns() {
     page("create --name former --hostname front --network desk");
     ok("network connect local former"); // The engine lists this network first.
     ok("start former");
@@ -354,7 +354,7 @@ class KernelConnectTest extends OnKernelPlane {
   }
 
   @Test
-  void whatCannotBeConnectedIsRefusedWithItsReasonAndHoldsNoAddress() {
+  void invalidConnectRequestsAreRefusedWithTheirReasons() {
     assertThat(refused("network connect desk proxy")).contains("No such container: proxy");
     cli.run("run", "-d", "--name", "proxy", "--network", "host", BASE, "sleep", "1000").ok();
     assertThat(refused("network connect desk proxy")).contains("host");

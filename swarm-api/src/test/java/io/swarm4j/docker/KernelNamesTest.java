@@ -70,7 +70,7 @@ class KernelNamesTest extends OnKernelPlane {
 
   @Test
   @Feature("B03")
-  void aClientsOwnContainerIsOnAnAttachableNetworkForAsLongAsItIsThere(@TempDir Path folder) {
+  void standaloneContainerStaysOnAnAttachableNetworkUntilItIsRemoved(@TempDir Path folder) {
     swarm
         .networks()
         .create(
@@ -160,7 +160,7 @@ class KernelNamesTest extends OnKernelPlane {
   }
 
   @Test
-  void aTaskWithANameServerOfItsOwnAsksItOnlyForWhatTheSwarmDoesNotKnow() throws Exception {
+  void tasksOwnNameServerIsAskedOnlyForNamesOutsideTheSwarm() throws Exception {
     Ip address = Subnet.parse(HOSTS.addresses()).first().plus(53);
     try (UnknowingNameServer own = new UnknowingNameServer(address)) {
       ServiceSpec spec = placed("resident", "w1", "backend");

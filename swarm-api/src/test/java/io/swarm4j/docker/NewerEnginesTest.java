@@ -136,7 +136,7 @@ class NewerEnginesTest {
 
   @ParameterizedTest
   @EnumSource
-  void aContainerRunsAndItsEndIsHeard(Version version) throws Exception {
+  void containerStartsAndItsExitIsDetected(Version version) throws Exception {
     engine = new RecordedEngine(dir, version);
     Container container = connect(BRIDGE).create(TestTask.of(ContainerSpec.of("app")).context());
     await(container.prepare());
@@ -163,7 +163,7 @@ class NewerEnginesTest {
 
   @ParameterizedTest
   @EnumSource
-  void aNetworkFromTheTimeOfAnOlderEngineIsMadeAnewAndLetsEverythingIn(Version version) {
+  void networkCreatedByAnOlderEngineIsRecreatedAsNatUnprotected(Version version) {
     engine = new RecordedEngine(dir, version);
 
     assertThat(provideNetwork().at("/Options/com.docker.network.bridge.gateway_mode_ipv4").asText())

@@ -120,7 +120,7 @@ class ServersTest {
 
   @Test
   @Feature("B03")
-  void aContainerThatAClientOfAWorkerMakesIsOnAnAttachableNetworkForAsLongAsItIsThere() {
+  void standaloneContainerOnAWorkerStaysOnAnAttachableNetworkWhileItExists() {
     try (SwarmNode one = server("one").runtime(HostRuntimes.on(HOSTS.host(0))).start();
         SwarmNode two = server("two").runtime(HostRuntimes.on(HOSTS.host(1))).start();
         EngineApi api =

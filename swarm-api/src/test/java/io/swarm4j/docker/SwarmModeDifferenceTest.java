@@ -111,7 +111,7 @@ class SwarmModeDifferenceTest {
   }
 
   @Test
-  void lifeOfAServiceLooksTheSame() throws Exception {
+  void serviceLifecycleMatchesSwarmModeExceptForDocumentedDifferences() throws Exception {
     Host reference = HOSTS.host(0);
     Host ours = HOSTS.host(1);
     reference.docker("swarm", "init", "--advertise-addr", reference.address());

@@ -119,7 +119,7 @@ class SwarmOnDockerTest {
   }
 
   @Test
-  void genericResourcesOfTheEnginesAreGivenOutAndToldToTheTask() throws Exception {
+  void enginesGenericResourcesAreAssignedAndPassedAsVariables() throws Exception {
     try (Swarm swarm = start()) {
       ServiceSpec one = ServiceSpec.of("learner", "swarm4j/customer").withReplicas(3);
       Resources gpu = new Resources(0, 0, List.of(new GenericResource.Discrete("gpu", 1)));
@@ -239,7 +239,7 @@ class SwarmOnDockerTest {
   }
 
   @Test
-  void removedContainerIsReplacedAndUnknownImageIsTold() throws Exception {
+  void removedContainerIsReplacedAndUnknownImageRejectsTheTask() throws Exception {
     try (Swarm swarm = start()) {
       swarm.services().create(ServiceSpec.of("web", "swarm4j/customer"));
       swarm.services().awaitConverged("web", TIMEOUT);

@@ -158,7 +158,7 @@ class ComposeProjectTest {
   }
 
   @Test
-  void aMissingProgramSaysHowToGetItAlthoughAHealthCheckNamesItsClient() {
+  void missingProgramGetsAnInstallHintEvenIfAHealthCheckNamesItsClient() {
     Stack stack =
         ComposeFile.read(
             "compose.yml",

@@ -29,7 +29,7 @@ class NativeImageTest {
 
   @Test
   @Timeout(180)
-  void aSwarmInOneJvmLooksUpNothingWithoutAHint(@TempDir Path folder)
+  void embeddedSwarmMakesNoReflectiveOrResourceLookupWithoutAHint(@TempDir Path folder)
       throws IOException, InterruptedException {
     Set<String> hints = new HashSet<>();
     for (JsonNode type : hints("swarm-core/reflect-config.json")) {

@@ -120,7 +120,7 @@ class RoutedNodesTest {
 
   @Test
   @Feature("C04")
-  void aMachineOfTwoAddressesIsToldToNameOneAndFoundsNothing() {
+  void initOnAHostWithTwoAddressesFailsUntilAnAddressIsChosen() {
     lan.add(1);
     lan.addAddress(1, "10.79.0.1/24");
     NodeProcess manager = launch("m1", 1, "0.0.0.0:2377");

@@ -156,7 +156,7 @@ class InstalledNodeTest {
     assertThat(lib.resolve(built().getFileName())).hasSameBinaryContentAs(built());
     assertThat(start("--version").inputReader(UTF_8).readLine())
         .matches("swarm4j \\d+\\.\\d+\\.\\S+");
-    aNodeRunsAsItsFileSaysUntilItIsToldToEnd();
+    nodeStartsFromItsConfigFileAndStopsOnSigterm();
   }
 
   @Test
@@ -204,7 +204,7 @@ class InstalledNodeTest {
   }
 
   @Test
-  void aNodeRunsAsItsFileSaysUntilItIsToldToEnd() throws Exception {
+  void nodeStartsFromItsConfigFileAndStopsOnSigterm() throws Exception {
     Path file = home.resolve("conf/node.conf");
     Files.writeString(
         file,
@@ -238,7 +238,7 @@ class InstalledNodeTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void underSystemdItSaysWhenItAnswersAndKeepsItsTokensOutOfTheJournal() throws Exception {
+  void nodeUnderSystemdNotifiesReadinessAndKeepsTokensOutOfTheJournal() throws Exception {
     Path notify = Files.writeString(home.resolve("bin/systemd-notify"), "#!/bin/sh\necho told $*");
     assertThat(notify.toFile().setExecutable(true)).isTrue();
     String unit =

@@ -103,7 +103,7 @@ class LauncherSizingTest {
 
   @ParameterizedTest
   @CsvSource({"1g, true", "768m, true", "2048M, true", "4096m, false", "12g, false"})
-  void aManagerIsSmallWhereTheOperatorSaysThatMemoryIsScarce(String memory, boolean small)
+  void managerUsesTheSerialCollectorOnlyIfMaxRamIsSmall(String memory, boolean small)
       throws Exception {
     assertThat(
             flags("--data manager", Map.of("SWARM_JAVA_OPTS", "-XX:MaxRAM=" + memory))

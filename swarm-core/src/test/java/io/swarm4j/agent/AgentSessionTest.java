@@ -83,7 +83,7 @@ class AgentSessionTest {
   }
 
   @Test
-  void whyANodeCannotTakeOverWhatItHadIsToldUntilItCan() {
+  void agentReportsTheRuntimesOutageUntilRecoveryCompletes() {
     FakeManager manager = new FakeManager();
     CompletableFuture<Void> recovery = new CompletableFuture<>();
     manager.runtime.recovery = recovery;
@@ -104,7 +104,7 @@ class AgentSessionTest {
   }
 
   @Test
-  void whatEndedWhileNoManagerWasInReachIsReportedLater() {
+  void taskExitWhileNoManagerIsReachableIsReportedAfterReconnecting() {
     Assignment task = manager.newTask();
     manager.assign(true, task);
     manager.reachable = false;
@@ -132,7 +132,7 @@ class AgentSessionTest {
   }
 
   @Test
-  void aMissedMessageMakesTheNodeRegisterAnew() {
+  void missedMessageMakesTheNodeRegisterAgain() {
     manager.assign(true);
     Assignment task = manager.newTask();
 
@@ -155,7 +155,7 @@ class AgentSessionTest {
   }
 
   @Test
-  void aReportThatIsNotHeardIsRepeated() {
+  void lostStatusReportIsResent() {
     manager.losesReports = true;
     Assignment task = manager.newTask();
     manager.assign(true, task);
@@ -237,7 +237,7 @@ class AgentSessionTest {
   }
 
   @Test
-  void aChangeOfTheNodesDescriptionIsToldWithTheNextHeartbeat() {
+  void changedNodeDescriptionIsResentWithHeartbeatsUntilItArrives() {
     manager.runtime.description =
         manager.runtime.description.withResources(Resources.of(8, 16L << 30));
 
@@ -257,7 +257,7 @@ class AgentSessionTest {
   }
 
   @Test
-  void aClosedAgentSaysGoodbyeAndStaysSilent() {
+  void closedAgentSendsGoodbyeAndNoFurtherMessages() {
     manager.agent.close();
     manager.time.settle();
     int said = manager.heard.size();

@@ -73,7 +73,7 @@ class AgentTest {
   }
 
   @Test
-  void whatFailsBeforeTheStartIsRejectedAndLaterFailed() {
+  void prepareFailureRejectsTheTaskAndStartFailureFailsIt() {
     manager.runtime.prepareFails = new TaskFailure(new Reason.Image("nginx", "no such"), "no such");
     Assignment unprepared = manager.newTask();
     manager.assign(true, unprepared);
@@ -113,7 +113,7 @@ class AgentTest {
   }
 
   @Test
-  void aTaskToldToEndBeforeItStartedNeverStarts() {
+  void taskShutDownBeforeItsStartNeverStarts() {
     Assignment fresh = manager.newTask();
     manager.assign(true, manager.desire(fresh, TaskState.SHUTDOWN));
     manager.runtime.prepareTakes = Duration.ofSeconds(5);
@@ -179,7 +179,7 @@ class AgentTest {
   }
 
   @Test
-  void aContainerOfWhichTheEarlierLifeToldNothingIsAskedHowItRuns() {
+  void restartedAgentReportsTheStatusOfAnAlreadyRunningContainer() {
     Assignment task = manager.newTask();
     manager.assign(true, task);
     manager.desire(task, TaskState.RUNNING);

@@ -131,7 +131,7 @@ class HealthTest {
 
   @Test
   @Feature({"N01", "N21", "SC-154"})
-  void theImagesCheckAppliesUnlessTheSpecSaysOtherwise() {
+  void imagesHealthCheckAppliesUnlessTheSpecDisablesIt() {
     manager.runtime.imageHealth = Optional.of(EVERY_5_S);
 
     Assignment plain = assign((HealthCheck) null);

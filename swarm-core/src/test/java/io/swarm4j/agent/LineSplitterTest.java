@@ -20,7 +20,7 @@ class LineSplitterTest {
   }
 
   @Test
-  void aLineOfUpToOneMebibyteIsOne() {
+  void lineOfUpToOneMebibyteIsNotSplit() {
     String longest = "x".repeat(LineSplitter.LONGEST_LINE);
 
     write("first\n" + longest + "\n\nlast");
@@ -30,7 +30,7 @@ class LineSplitterTest {
   }
 
   @Test
-  void aLongerOneComesInMarkedPiecesOfWholeCharacters() {
+  void overlongLineIsSplitIntoMarkedPiecesAtCharacterBoundaries() {
     for (String character : List.of("x", "ä", "€", "𝄞")) {
       lines.clear();
       String line = "-" + character.repeat(LineSplitter.LONGEST_LINE);

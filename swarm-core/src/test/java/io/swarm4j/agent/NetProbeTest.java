@@ -76,7 +76,7 @@ class NetProbeTest {
   }
 
   @Test
-  void garbageIsNoAnswer() throws Exception {
+  void malformedOrEmptyResponseIsUnhealthy() throws Exception {
     assertThat(get(LONG, socket -> write(socket, "\0\377\1 HTTP/\n\n")).healthy()).isFalse();
     assertThat(get(LONG, socket -> write(socket, "HTTP/1.1 twohundred OK\r\n")).healthy())
         .isFalse();
@@ -84,7 +84,7 @@ class NetProbeTest {
   }
 
   @Test
-  void aServerThatSaysNothingHasFailedInTime() throws Exception {
+  void probeOfAnUnresponsiveServerFailsAtItsTimeout() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
 
     ProbeResult result =

@@ -86,7 +86,7 @@ class DeadLeaderTest {
 
   @ParameterizedTest
   @CsvSource({", 30", "PT20S, 11"})
-  void oneWhoseLogAnswersIsAwaitedLikeAWorkerUntilThatFallsSilent(
+  void formerLeaderIsNotMarkedDownUntilItsLogStopsResponding(
       @Nullable Duration failover, int seconds) {
     elect(failover);
     swarm.managers.answers(former, true);
@@ -114,7 +114,7 @@ class DeadLeaderTest {
 
   @ParameterizedTest
   @CsvSource({"true", "false"})
-  void itsFencedTasksEndWithTheirLeaseAndNoEarlier(boolean logAnswers) {
+  void fencedTasksOfTheFormerLeaderAreOrphanedOnlyWhenTheirLeaseExpires(boolean logAnswers) {
     swarm.service(
         ServiceSpec.of("web", "nginx").withDisconnect(new DisconnectPolicy.Fence(Duration.ZERO)));
     elect(Duration.ofSeconds(20));

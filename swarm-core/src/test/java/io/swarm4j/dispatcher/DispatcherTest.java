@@ -30,7 +30,7 @@ class DispatcherTest {
   private final TestDispatcher swarm = new TestDispatcher();
 
   @Test
-  void aNodeIsToldOfItsOwnTasksOnlyAndOfWhatConcernsIt() {
+  void nodeReceivesOnlyRelevantChangesOfItsOwnTasks() {
     FakeNode node = swarm.join();
     FakeNode other = swarm.join();
     Task task = swarm.assign(node.id);
@@ -175,7 +175,7 @@ class DispatcherTest {
   }
 
   @Test
-  void aNewLeaderAsksTheGateBeforeItStopsWhatTheOldOneHeldBack() {
+  void newLeaderAsksTheGateBeforeSendingAHeldBackShutdown() {
     HeldGate gate = new HeldGate();
     TestDispatcher gated = new TestDispatcher(gate, loop -> loop);
     FakeNode node = gated.join();
@@ -204,7 +204,7 @@ class DispatcherTest {
     "READY, COMPLETE",
     "STARTING, RUNNING"
   })
-  void aTaskThatHasNotRunIsNeverToldToRunWhileItShallEnd(TaskState state, TaskState desired) {
+  void unstartedTaskBeingShutDownIsNeverSentAsDesiredRunning(TaskState state, TaskState desired) {
     TestDispatcher gated = new TestDispatcher(new HeldGate(), loop -> loop);
     FakeNode node = gated.join();
     Task task = gated.write(tx -> tx.put(gated.newTask(node.id, state).withDesiredState(desired)));

@@ -138,7 +138,7 @@ class LeasesTest {
   }
 
   @Test
-  void aSoleProcessIsToldThatTheTaskHasStartedSoThatItsTokenIsNotUsedAgain() {
+  void soleProcessReceivesTheTaskAsStartingSoItsTokenIsNotReused() {
     Process next = new Process(true, new ToManager.Inventory(List.of()));
 
     assertThat(next.told().state()).isEqualTo(TaskState.STARTING);
@@ -159,7 +159,7 @@ class LeasesTest {
   }
 
   @Test
-  void forceEndsItAtOnceAndSaysSo() {
+  void forcedRemovalOrphansAFencedTaskImmediatelyAndRecordsTheReason() {
     swarm.write(
         tx -> {
           Orphans.orphanAll(tx, node, "removed");
@@ -171,7 +171,7 @@ class LeasesTest {
   }
 
   @Test
-  void aProcessThatReturnsAfterItsLeaseIsToldToStop() {
+  void processReturningAfterItsLeaseExpiredMustShutDownTheTask() {
     swarm.passSeconds(11);
 
     assertThat(new Process(task.id()).told().desiredState()).isEqualTo(TaskState.SHUTDOWN);

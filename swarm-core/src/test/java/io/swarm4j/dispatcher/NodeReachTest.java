@@ -164,7 +164,7 @@ class NodeReachTest {
   }
 
   @Test
-  void aNodeThatCannotRunTasksYetSaysWhy() {
+  void statusOfAnUnfitNodeCarriesItsReasonUntilItRegisters() {
     FakeNode node = swarm.connect(swarm.newNode());
     node.say(new ToManager.Unfit(node.id, "wedged"));
     swarm.time.settle();
@@ -269,7 +269,7 @@ class NodeReachTest {
   }
 
   @Test
-  void aNewLeaderGoesOnCountingTheDay() {
+  void orphanTimeoutKeepsRunningAcrossALeaderChange() {
     FakeNode node = swarm.join();
     Task task = swarm.assign(node.id);
     swarm.passSeconds(15);

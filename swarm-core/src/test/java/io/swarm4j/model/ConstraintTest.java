@@ -77,7 +77,7 @@ class ConstraintTest {
   }
 
   @Test
-  void aNodeWithoutAnAddressHasNoneOfThoseThatAreExcluded() {
+  void nodeWithoutAnAddressMatchesOnlyNegatedIpConstraints() {
     Node silent = NODE.withStatus(new NodeStatus(NodeState.UNKNOWN, "", "", Instant.EPOCH));
 
     assertThat(Constraint.parse("node.ip!=10.0.9.4").matches(silent)).isTrue();
@@ -87,7 +87,7 @@ class ConstraintTest {
   }
 
   @Test
-  void theDoubleEqualsSignIsLookedForFirst() {
+  void doubleEqualsTakesPrecedenceOverNotEqualsInParsing() {
     assertThatThrownBy(() -> Constraint.parse("a!=b==c"))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining("'a!=b'");
@@ -142,7 +142,7 @@ class ConstraintTest {
   }
 
   @Test
-  void itsTextIsReadBackAsItself() {
+  void constraintSurvivesARoundTripThroughItsText() {
     Constraint constraint = Constraint.parse(" node.labels.zone  !=  a b ");
 
     assertThat(constraint).hasToString("node.labels.zone!=a b");

@@ -93,7 +93,7 @@ class ServiceSpecChangesTest {
   }
 
   @Test
-  void whatCannotBeIsRefusedAtOnce() {
+  void invalidPortOrVariableNameIsRefusedImmediately() {
     assertThatThrownBy(() -> WEB.withPort(8080, 0)).hasMessageContaining("target");
     assertThatThrownBy(() -> WEB.withEnv("A=B", "1")).isInstanceOf(InvalidSpecException.class);
   }

@@ -58,7 +58,7 @@ class SpecFaultsTest {
   }
 
   @Test
-  void aFaultIsToldWithThePathOfItsParent() {
+  void nestedFaultIsPrefixedWithThePathOfItsParent() {
     Fault inner = new Fault(Fault.Code.INVALID, "published", "0", "1 to 65535");
 
     assertThat(inner.under("ports[1]").under("endpoint").path())
@@ -89,7 +89,7 @@ class SpecFaultsTest {
   @Timeout(
       value = 60,
       threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // A backtracking regex would run for years.
-  void evilNamesCostNoTime() {
+  void namesThatProvokeBacktrackingAreRefusedQuickly() {
     assertThatThrownBy(() -> ServiceSpec.of("a".repeat(62) + "!", "nginx"))
         .isInstanceOf(InvalidSpecException.class);
     assertThatThrownBy(() -> SecretSpec.of("a-".repeat(31) + "!", "x"))
@@ -171,7 +171,7 @@ class SpecFaultsTest {
   }
 
   @Test
-  void jobsAndGlobalServicesRefuseWhatMakesNoSense() {
+  void jobsRefuseAnUpdatePolicyAndGlobalServicesAReplicaLimit() {
     ServiceSpec spec = ServiceSpec.of("web", "nginx").withUpdate(UpdatePolicy.DEFAULT);
 
     assertThatThrownBy(() -> spec.withMode(new ServiceMode.GlobalJob()))

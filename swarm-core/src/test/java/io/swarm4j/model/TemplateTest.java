@@ -88,14 +88,14 @@ class TemplateTest implements Template.Values {
           {{with .Task}}{{.Nope}}{{end}} => one of the known placeholders
           {{template "x"}} => one of the known placeholders
           """)
-  void aMistakeIsToldWithWhatIsExpected(String text, String expected) {
+  void templateErrorNamesTheExpectedSyntax(String text, String expected) {
     assertThatThrownBy(() -> expand(text))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining(expected);
   }
 
   @Test
-  void onlyWhatItNeedsInAnyCaseIsListed() {
+  void onlyUnconditionallyNeededLabelsAndSecretsAreListed() {
     Template template =
         Template.of(
             "{{if .Service.Labels.a}}{{.Service.Labels.b}}{{secret `b`}}{{end}}"
@@ -138,7 +138,7 @@ class TemplateTest implements Template.Values {
   }
 
   @Test
-  void whatHasNoValueIsNamed() {
+  void missingLabelAndSecretAreBothReported() {
     assertThatThrownBy(() -> expand("{{.Service.Labels.absent}} {{secret \"none\"}}"))
         .isInstanceOfSatisfying(
             InvalidSpecException.class, refused -> assertThat(refused.faults()).hasSize(2))

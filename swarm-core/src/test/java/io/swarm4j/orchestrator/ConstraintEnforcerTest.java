@@ -44,7 +44,7 @@ class ConstraintEnforcerTest {
 
   @Test
   @Feature("G07")
-  void withoutAFittingNodeTheReplacementWaitsAndSaysWhy() {
+  void replacementWithoutAFittingNodeStaysPendingWithAReason() {
     swarm.label(w1, Map.of("zone", "a"));
     ServiceId web = swarm.create(inZoneA("web"));
 

@@ -54,7 +54,7 @@ class ControlLoopTest {
   }
 
   @Test
-  void aRequestSeesWhatEarlierOnesWroteThoughNothingIsCommittedYet() {
+  void requestSeesUncommittedWritesOfEarlierRequests() {
     log.hold();
     submit(tx -> newService(tx, "web"));
 
@@ -68,7 +68,7 @@ class ControlLoopTest {
   }
 
   @Test
-  void aRefusalWaitsForTheCommitOfWhatItRestsOn() {
+  void refusalIsDelayedUntilTheStateThatCausedItIsCommitted() {
     log.hold();
     submit(tx -> newService(tx, "web"));
     CompletableFuture<Service> refused =
@@ -152,7 +152,7 @@ class ControlLoopTest {
   }
 
   @Test
-  void aFullEntryEndsTheTurn() {
+  void requestsAreSplitIntoSeveralEntriesWhenAnEntryIsFull() {
     for (int i = 0; i < 250; i++) {
       String name = "service" + i;
       later(tx -> newService(tx, name));
@@ -231,7 +231,7 @@ class ControlLoopTest {
   }
 
   @Test
-  void againGivesOneMoreTurn() {
+  void againSchedulesAnotherTurnWithoutWritingAnEntry() {
     int[] turns = {0};
     first.onTurn =
         () -> {

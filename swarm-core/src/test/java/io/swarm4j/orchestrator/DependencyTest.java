@@ -44,7 +44,7 @@ class DependencyTest {
   }
 
   @Test
-  void startedIsLessThanHealthy() {
+  void startedConditionDoesNotWaitForTheHealthCheck() {
     swarm.create(checked(ServiceSpec.of("db", "mysql")));
 
     ServiceId web =
@@ -154,7 +154,7 @@ class DependencyTest {
   }
 
   @Test
-  void aRemovedServiceEndsAfterThoseThatAskedToEndBeforeIt() {
+  void removedServiceStopsAfterDependentsThatAskedToStopFirst() {
     ServiceId db = swarm.create(ServiceSpec.of("db", "mysql"));
     ServiceId web =
         swarm.create(

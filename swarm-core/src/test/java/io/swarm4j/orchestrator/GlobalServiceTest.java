@@ -172,7 +172,7 @@ class GlobalServiceTest {
 
   @Test
   @Feature({"E17", "G06"})
-  void labelsDecideWhereItRuns() {
+  void tasksStartAndStopAsNodeLabelsChange() {
     NodeId w1 = swarm.nodeNamed("w1");
     ServiceId agent =
         swarm.create(global(RestartPolicy.DEFAULT, List.of("node.labels.disk == ssd")));

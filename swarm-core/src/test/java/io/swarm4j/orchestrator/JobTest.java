@@ -94,7 +94,7 @@ class JobTest {
   }
 
   @Test
-  void whatALostNodeHasCompletedIsNotDoneTwice() {
+  void completionReportedByAReturningNodeStopsTheReplacementTask() {
     ServiceId id = swarm.create(withRestart(job(1, 2), RestartPolicy.DEFAULT));
     Task lost = swarm.running(id).get(0);
     swarm.cut(lost.nodeId(), true);
@@ -115,7 +115,7 @@ class JobTest {
   }
 
   @Test
-  void aTaskThatFailsIsTriedAgainInItsSlotAsOftenAsThePolicySays() {
+  void failedTaskIsRetriedInItsSlotUpToMaxAttempts() {
     RestartPolicy twice = RestartPolicy.DEFAULT.withMaxAttempts(2).withDelay(Duration.ofSeconds(1));
     ServiceId id = swarm.create(withRestart(job(1, 2), twice));
 
@@ -194,7 +194,7 @@ class JobTest {
   }
 
   @Test
-  void theDeadlineOfAGlobalJobCountsAnewWhereItGoesOn() {
+  void deadlineOfAGlobalJobRestartsWhenTheJobResumesOnANewNode() {
     ServiceId id =
         swarm.create(
             job(
@@ -226,7 +226,7 @@ class JobTest {
   }
 
   @Test
-  void aChangedSpecBeginsAnewAndKeepsOnlyEndedTasksOfTheEarlierRun() {
+  void changedSpecStartsANewRunAndKeepsOnlyEndedTasksOfTheEarlierRun() {
     ServiceId id = swarm.create(job(3, 3));
     end(id, 0);
 
@@ -302,7 +302,7 @@ class JobTest {
   }
 
   @Test
-  void runsThatWouldOverlapDoAsTheScheduleSays() {
+  void overlappingRunsFollowTheSchedulesConcurrencyPolicy() {
     passToMinute(0);
     ServiceMode one = new ServiceMode.ReplicatedJob(2, 2);
     ServiceId forbid =
@@ -364,7 +364,7 @@ class JobTest {
   }
 
   @Test
-  void runsThatWereMissedWhileNobodyLedAreMadeUpForAsTheScheduleSays() {
+  void runsMissedWithoutALeaderFollowTheMissedRunsPolicy() {
     passToMinute(0);
     ServiceMode one = new ServiceMode.ReplicatedJob(1, 1);
     ServiceId skip =
@@ -411,7 +411,7 @@ class JobTest {
   }
 
   @Test
-  void whatExcludesEachOtherIsRefusedAllAtOnce() {
+  void conflictingJobSettingsAreAllReportedTogether() {
     assertThatThrownBy(
             () ->
                 ServiceSpec.of("job", "batch")

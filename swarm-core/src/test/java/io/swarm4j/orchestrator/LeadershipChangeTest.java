@@ -85,7 +85,7 @@ class LeadershipChangeTest {
   }
 
   @Test
-  void theNewLeaderGoesOnWaitingForTheOldTaskToEnd() {
+  void newLeaderKeepsWaitingForTheOldTaskToStop() {
     ServiceId web = swarm.create(ServiceSpec.of("web", "nginx"));
     Task old = swarm.running(web).get(0);
     swarm.runtime(old.nodeId()).stopTakes = Duration.ofSeconds(30);
@@ -164,7 +164,7 @@ class LeadershipChangeTest {
   }
 
   @Test
-  void whatWasNotCommittedFailsAndLeavesNoTrace() {
+  void uncommittedWriteFailsAndIsDiscardedWhenLeadershipIsLost() {
     HeldLog log = new HeldLog(4096);
     TestSwarm single = new TestSwarm(1, List.of(log), EndpointGate.OPEN);
     log.hold();

@@ -97,7 +97,7 @@ class MovesTest {
   }
 
   @Test
-  void aTaskWithoutAPlaceElsewhereStaysUntilTheDrainTimesOutAndItsSuccessorSaysWhy() {
+  void taskThatCannotMoveRunsUntilTheDrainTimeoutWhileItsSuccessorWaits() {
     swarm.label(w1, Map.of("zone", "a", "swarm4j.drain.timeout", "3m"));
     ServiceId web = create(inZoneA(web(1)));
 
@@ -115,7 +115,7 @@ class MovesTest {
   }
 
   @Test
-  void aTaskThatComesBackToItsOwnNodeIsNotSaidToHaveMoved() {
+  void taskReplacedOnTheSameNodeIsNotDescribedAsMoved() {
     swarm.label(w1, Map.of("zone", "a", "swarm4j.drain.timeout", "1m"));
     ServiceId web = create(inZoneA(web(1)));
     swarm.availability(w1, Availability.DRAIN);
@@ -147,7 +147,7 @@ class MovesTest {
   }
 
   @Test
-  void aNewLeaderGoesOnWithADrainAndItsDeadline() {
+  void newLeaderContinuesADrainAndKeepsItsDeadline() {
     swarm.label(w1, Map.of("zone", "a"));
     ServiceId bound = create(inZoneA(web(1)));
     ServiceId free = create(ServiceSpec.of("free", "nginx").withUpdate(START_FIRST));

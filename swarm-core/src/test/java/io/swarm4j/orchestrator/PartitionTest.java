@@ -69,7 +69,7 @@ class PartitionTest {
   }
 
   @Test
-  void aKeptTaskWaitsForItsNodeAndSaysWhy() {
+  void keptTaskWaitsForItsNodeWithTheReasonNodeLost() {
     ServiceId web = create(2, new DisconnectPolicy.Keep());
     Task lost = swarm.running(web).get(0);
 
@@ -93,7 +93,7 @@ class PartitionTest {
   }
 
   @Test
-  void aKeptTaskThatOutlivedItsNodesEngineIsInReachAgain() {
+  void keptTaskThatSurvivedAnAgentRestartBecomesReadyAgain() {
     ServiceId web = create(1, new DisconnectPolicy.Keep());
     Task kept = swarm.running(web).get(0);
     swarm.killAgent(kept.nodeId());
@@ -168,7 +168,7 @@ class PartitionTest {
   }
 
   @Test
-  void theOriginalMayGoOnWhenItsNodeReturnsAndTheReplacementEnds() {
+  void survivorOriginalKeepsTheReturningTaskAndStopsItsReplacement() {
     ServiceId web = create(1, new DisconnectPolicy.ReplaceAfter(MINUTE, Survivor.ORIGINAL));
     Task original = swarm.running(web).get(0);
     swarm.cut(original.nodeId(), true);
@@ -185,7 +185,7 @@ class PartitionTest {
   }
 
   @Test
-  void aTaskThatRunsGoesOnRatherThanAnOriginalThatDoesNot() {
+  void runningReplacementIsPreferredToAnOriginalThatNeverStarted() {
     swarm.runtimes.forEach(runtime -> runtime.prepareTakes = Duration.ofMinutes(10));
     ServiceId web = create(1, new DisconnectPolicy.ReplaceAfter(MINUTE, Survivor.ORIGINAL));
     Task original = swarm.slot(web, 1).get(0);
@@ -238,7 +238,7 @@ class PartitionTest {
   }
 
   @Test
-  void oneOfTwoGoesOnWhenTheirPolicyHasChangedMeanwhile() {
+  void onlyTheOriginalTaskSurvivesIfThePolicyChangedDuringThePartition() {
     ServiceId web = create(1, new DisconnectPolicy.ReplaceAfter(MINUTE, Survivor.ORIGINAL));
     Task original = swarm.running(web).get(0);
     swarm.cut(original.nodeId(), true);
@@ -257,7 +257,7 @@ class PartitionTest {
   }
 
   @Test
-  void theReplacementGoesOnIfTheOriginalDidNotSurvive() {
+  void replacementIsKeptIfTheOriginalDidNotSurvive() {
     ServiceId web = create(1, new DisconnectPolicy.ReplaceAfter(MINUTE, Survivor.ORIGINAL));
     Task original = swarm.running(web).get(0);
     swarm.powerOff(original.nodeId());
@@ -273,7 +273,7 @@ class PartitionTest {
   }
 
   @Test
-  void aNodeThatHearsOfNoManagerEndsTheTasksThatAskForIt() {
+  void disconnectedNodeStopsOnlyTasksWithAStopAfterPolicy() {
     ServiceId web = create(1, new DisconnectPolicy.StopAfter(Duration.ofMinutes(2)));
     ServiceId other = create("other", 3, null);
     Task lost = swarm.running(web).get(0);

@@ -41,7 +41,7 @@ class ReleaseTest {
   }
 
   @Test
-  void whatTheReleasedVersionDidNotStoreOfVariablesReplacesNoTask() {
+  void hidingVariablesThatAnOlderVersionDidNotStoreReplacesNoTask() {
     ServiceId web = create(FailureAction.ROLLBACK);
     swarm.write(tx -> tx.put(tx.service(web).withEnvKnownFrom(0)));
     List<Task> before = swarm.running(web);
@@ -65,7 +65,7 @@ class ReleaseTest {
   }
 
   @Test
-  void aSecondFailureGoesBackToWhatWorkedAndNotToTheFirst() {
+  void rollbackAfterTwoBadUpdatesReturnsToTheLastWorkingSpec() {
     ServiceId web = create(FailureAction.ROLLBACK);
     image(web, "nginx:bad");
     image(web, "nginx:worse");
@@ -77,7 +77,7 @@ class ReleaseTest {
   }
 
   @Test
-  void aPausedUpdateStaysPausedThroughScalingAndGoesOnUnderAnotherPolicy() {
+  void pausedUpdateStaysPausedThroughScalingAndResumesUnderAnotherPolicy() {
     ServiceId web = create(FailureAction.PAUSE);
     image(web, "nginx:bad");
     swarm.exit(running(web, "nginx:bad").get(0), 1);

@@ -75,7 +75,7 @@ class RestartTest {
 
   @ParameterizedTest
   @MethodSource("modes")
-  void whatCanNotBePreparedIsTriedOnceInEachDelay(ServiceMode mode) {
+  void taskThatFailsToPrepareIsRetriedOncePerRestartDelay(ServiceMode mode) {
     swarm.runtimes.forEach(
         runtime -> runtime.prepareFails = new IllegalStateException("no such image"));
     RestartPolicy policy = RestartPolicy.builder().delay(Duration.ofSeconds(10)).build();
@@ -102,7 +102,7 @@ class RestartTest {
   }
 
   @Test
-  void aNewLeaderTriesNoSoonerWhatCanNotBePrepared() {
+  void newLeaderKeepsTheRestartDelayOfATaskThatFailsToPrepare() {
     TestSwarm several = new TestSwarm(1, MemoryLog.group(2), EndpointGate.OPEN).joinWorkers(1);
     ScriptedRuntime runtime = several.runtimes.get(0);
     runtime.prepareFails = new IllegalStateException("no such image");

@@ -97,7 +97,7 @@ class TaskReaperTest {
   }
 
   @Test
-  void aSlotThatNobodyFillsAgainKeepsItsLastTask() {
+  void slotThatIsNotRefilledKeepsItsLastTask() {
     swarm.cluster(spec -> spec.withTaskHistoryLimit(0));
     RestartPolicy onFailure =
         RestartPolicy.builder()

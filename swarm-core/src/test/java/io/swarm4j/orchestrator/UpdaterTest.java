@@ -30,7 +30,7 @@ class UpdaterTest {
 
   @ParameterizedTest
   @EnumSource(UpdateOrder.class)
-  void aNewLeaderGoesOnWithAnUpdateWithoutMakingATaskTwice(UpdateOrder order) {
+  void newLeaderContinuesAnUpdateWithoutDuplicatingTasks(UpdateOrder order) {
     ServiceId web = create(4, UpdatePolicy.builder().parallelism(2).order(order).build());
     swarm.runtimes.forEach(runtime -> runtime.prepareTakes = Duration.ofMinutes(1));
     image(web, "nginx:2");

@@ -61,7 +61,7 @@ class SimulatedRuntimeTest {
   }
 
   @Test
-  void whatTakesNoTimeIsDoneAtOnce() {
+  void instantImagePreparesStartsAndStopsWithoutDelay() {
     Container container = create(SimulatedImage.INSTANT);
 
     assertThat(done(container.prepare())).isTrue();

@@ -26,7 +26,7 @@ class BoundedEntryTest {
   }
 
   @Test
-  void oneByteAboveTheBoundIsRefusedAndWhatIsAtItCanStillBeRemoved() {
+  void objectAboveTheSizeLimitIsRefusedAndOneAtTheLimitCanBeRemoved() {
     int some = 4 << 20;
     long stored = EntrySize.of(new StoreTransaction(View.EMPTY, NOW, 200).put(service(1, some)));
     int most = (int) (EntrySize.MAX_BYTES - (stored - some));
@@ -42,7 +42,7 @@ class BoundedEntryTest {
   }
 
   @Test
-  void anObjectCountsOnceAndWhatIsRolledBackNotAtAll() {
+  void entrySizeCountsEachObjectOnceAndExcludesRolledBackWrites() {
     Service first = tx.put(service(1, 1 << 20));
     tx.put(first.withRemoved(NOW));
     assertThat(tx.isFull()).isFalse();

@@ -54,7 +54,7 @@ class ChangeFeedTest {
   }
 
   @Test
-  void onlyWantedChangesAreToldAndNeverNone() {
+  void watcherReceivesOnlyMatchingChangesAndNoEmptyBatches() {
     NodeId nobody = ids.node();
     store.feed().watch(0, change -> change.id().equals(nobody), Runnable::run, seen);
     commit(3);
@@ -71,7 +71,7 @@ class ChangeFeedTest {
   }
 
   @Test
-  void aSlowWatcherHoldsUpNobodyAndCatchesUpLater() {
+  void slowWatcherDoesNotDelayOtherWatchersAndCatchesUpLater() {
     ArrayDeque<Runnable> later = new ArrayDeque<>();
     Seen slow = new Seen();
     store.feed().watch(0, change -> true, later::add, slow);
@@ -89,7 +89,7 @@ class ChangeFeedTest {
   }
 
   @Test
-  void aWatcherThatFellOutOfTheRingIsToldOnceAndCanNotResumeThere() {
+  void laggingWatcherIsNotifiedOfTheLossOnceAndCannotResume() {
     ArrayDeque<Runnable> later = new ArrayDeque<>();
     store.feed().watch(0, change -> true, later::add, seen);
     for (int i = 0; i < 12; i++) {
@@ -171,7 +171,7 @@ class ChangeFeedTest {
   }
 
   @Test
-  void whatIsKeptHoldsOnToNoHistory() {
+  void retainedCommitsHoldNoHistory() {
     commit(1);
     commit(1);
     assertThat(StoredHistory.since(store.view())).isLessThan(store.view().revision());
@@ -190,7 +190,7 @@ class ChangeFeedTest {
   }
 
   @Test
-  void aWatcherOfAStateThatWasReplacedIsToldAtOnce() {
+  void watcherIsNotifiedOfTheLossImmediatelyWhenTheStateIsReplaced() {
     commit(1);
     store.feed().watch(1, change -> true, Runnable::run, seen);
 
@@ -200,7 +200,7 @@ class ChangeFeedTest {
   }
 
   @Test
-  void aClosedWatchIsCalledNoMoreNotEvenWithWhatWaits() throws Exception {
+  void closedWatchReceivesNoQueuedOrLaterChanges() throws Exception {
     ArrayDeque<Runnable> later = new ArrayDeque<>();
     AutoCloseable watch = store.feed().watch(0, change -> true, later::add, seen);
     commit(1);
@@ -234,7 +234,7 @@ class ChangeFeedTest {
   }
 
   @Test
-  void aWatcherThatThrowsGoesOnWithTheNextChange() {
+  void watcherThatThrowsStillReceivesTheNextChange() {
     Seen failing =
         new Seen() {
           @Override
@@ -265,7 +265,7 @@ class ChangeFeedTest {
   }
 
   @Test
-  void aWatchersExecutorThatWasShutDownHarmsNobody() {
+  void watcherWithAShutDownExecutorDoesNotAffectCommitsOrOtherWatchers() {
     Executor shutDown =
         task -> {
           throw new RejectedExecutionException("shut down");

@@ -83,7 +83,7 @@ class FeatureGateTest {
   }
 
   @Test
-  void aManagerThatIsDownMayComeBackAsAnEarlierVersion() {
+  void downManagerBlocksRaisingTheFeatureLevel() {
     StoreTransaction tx =
         upgraded(
             node("m1", NodeRole.MANAGER, NodeState.READY, 2),

@@ -93,7 +93,7 @@ class FollowedStateTest {
   }
 
   @Test
-  void whatAWorkerIsToldBecomesNoHistory() {
+  void stateSentToAWorkerIsNotRecordedAsHistory() {
     try (FollowedState state = new FollowedState()) {
       Service web = Service.create(new ServiceId(1, 2), ServiceSpec.of("web", "nginx"));
       state.restart(5, List.of(View.EMPTY.cluster()));

@@ -96,7 +96,7 @@ class HistoryPackerTest {
   }
 
   @Test
-  void stepsThatWaitAreToldAndSavedLikeTheOthers() {
+  void unpackedStepsCanBeRewoundBeforeAndAfterSaving() {
     Replica alone = new Replica(commit -> {}).live().create(2);
     List<byte[]> parts = new ArrayList<>();
     StoredHistory.parts(alone.view()).forEach(parts::add);
@@ -115,7 +115,7 @@ class HistoryPackerTest {
   }
 
   @Test
-  void whatIsOfNoNoteIsLeftOutOfALargeCommit() {
+  void insignificantChangesOfALargeCommitAreLeftOutOfTheHistory() {
     Replica replica = new Replica(packer).create(MANY);
     List<Task> tasks = List.copyOf(replica.view().tasks());
     replica.commit(
@@ -171,7 +171,7 @@ class HistoryPackerTest {
   }
 
   @Test
-  void aSmallSwarmGetsNoThread() {
+  void packerStartsNoThreadForASmallSwarm() {
     new Replica(packer).create(100).move(TaskState.RUNNING);
 
     assertThat(loops).isEmpty();

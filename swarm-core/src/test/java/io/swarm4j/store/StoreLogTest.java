@@ -87,7 +87,7 @@ class StoreLogTest {
   }
 
   @Test
-  void whatIsToldOnTheLoopDoesNotOvertakeWhatWasToldBefore() {
+  void commitDeliveredOnTheLoopDoesNotOvertakeAQueuedCommit() {
     FreeLog log = new FreeLog();
     Store store = open(log);
     LogEntry second = entry(1, 2, "second");
@@ -102,7 +102,7 @@ class StoreLogTest {
   }
 
   @Test
-  void aFollowerGoesOnFromASnapshot() {
+  void followerAppliesEntriesAfterRestoringASnapshot() {
     StoreTransaction tx = new StoreTransaction(View.EMPTY, Instant.EPOCH, 100);
     tx.put(Service.create(ids.service(), ServiceSpec.of("old", "nginx")));
     FreeLog log = new FreeLog();
@@ -234,7 +234,7 @@ class StoreLogTest {
   }
 
   @Test
-  void aManagerThatJoinsHasWhatWasCommittedBefore() {
+  void joiningManagerReceivesEarlierCommits() {
     List<MemoryLog> logs = MemoryLog.group(2);
     Store first = open(logs.get(0));
     commit(first, "before");

@@ -68,7 +68,7 @@ class StoreTest {
   }
 
   @Test
-  void aRollbackUndoesWhatWasWrittenSinceTheSavepointAndNoMore() {
+  void rollbackUndoesOnlyTheWritesSinceTheSavepoint() {
     StoreTransaction tx = on(View.EMPTY);
     Service kept = tx.put(Service.create(ids.service(), ServiceSpec.of("kept", "nginx")));
     Task task = tx.put(task(kept, 1));
@@ -91,7 +91,7 @@ class StoreTest {
   }
 
   @Test
-  void theJournalTellsEveryStepAndTheNetChangesTellTheResult() {
+  void journalListsEveryStepAndNetChangesOnlyTheResult() {
     Service web = Service.create(ids.service(), ServiceSpec.of("web", "nginx"));
     StoreTransaction first = on(View.EMPTY);
     first.put(web);
@@ -111,7 +111,7 @@ class StoreTest {
   }
 
   @Test
-  void aTaskNeverGoesBack() {
+  void taskStateAndDesiredStateCannotMoveBackwards() {
     StoreTransaction tx = on(View.EMPTY);
     Service web = tx.put(Service.create(ids.service(), ServiceSpec.of("web", "nginx")));
     Task running =
@@ -166,7 +166,7 @@ class StoreTest {
 
   @Test
   @Feature("E19")
-  void theHistoryOfSpecsIsBoundedButKeepsWhatATaskRuns() {
+  void specHistoryIsBoundedButKeepsVersionsThatTasksUse() {
     StoreTransaction tx = on(View.EMPTY);
     Service service = tx.put(Service.create(ids.service(), ServiceSpec.of("web", "nginx")));
     Task task = tx.put(task(service, 1));

@@ -154,7 +154,7 @@ class LogReadingTest implements NodeStreams, LogReceiver {
   }
 
   @Test
-  void aNodeThatSaysNothingIsNamedAndTheOthersAreNotHeldUpForEver() {
+  void unresponsiveNodeIsReportedAsAGapAndDelaysOtherLogsOnlyUntilTheTimeout() {
     TaskId silent = task(1);
     TaskId talks = task(2);
     read(LogQuery.ALL);
@@ -171,7 +171,7 @@ class LogReadingTest implements NodeStreams, LogReceiver {
   }
 
   @Test
-  void aFollowedLogGoesOnWhereItWasCutOffOnceItsNodeIsBack() {
+  void followedLogResumesWithoutDuplicatesWhenItsNodeReturns() {
     TaskId task = task(1);
     read(LogQuery.FOLLOW);
     say(task, new FromTask.CaughtUp());
@@ -232,7 +232,7 @@ class LogReadingTest implements NodeStreams, LogReceiver {
   }
 
   @Test
-  void linesThatMadeRoomWhileTheNodeWasOutOfReachAreAGap() {
+  void linesDiscardedWhileTheNodeWasUnreachableAreReportedAsAGap() {
     TaskId task = task(1);
     read(LogQuery.FOLLOW);
     write(task, "one");
@@ -293,7 +293,7 @@ class LogReadingTest implements NodeStreams, LogReceiver {
   }
 
   @Test
-  void whatComesAfterTheWantedTimeEndsTheReading() {
+  void followedLogEndsWhenItsUntilTimePasses() {
     TaskId task = task(1);
     LogQuery query =
         LogQuery.FOLLOW.with(q -> q.until(time.now().plusSeconds(10)).slots(Set.of(1)));

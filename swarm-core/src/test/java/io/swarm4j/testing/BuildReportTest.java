@@ -27,7 +27,7 @@ class BuildReportTest {
   }
 
   @Test
-  void namesWhatWasLeftOutByReason() throws IOException {
+  void listsSkippedTestsByReason() throws IOException {
     write("pom.xml", "");
     write("group/one/pom.xml", "");
     write(

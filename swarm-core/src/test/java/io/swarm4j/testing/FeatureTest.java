@@ -56,7 +56,7 @@ class FeatureTest {
   }
 
   @Test
-  void eachPlanOfABuildAddsWhatItHasPassed() throws IOException {
+  void eachTestPlanAppendsItsPassedFeatures() throws IOException {
     run(Fixture.class, "A02");
     run(Fixture.class, "A02");
 

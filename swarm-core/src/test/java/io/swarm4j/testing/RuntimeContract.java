@@ -185,7 +185,7 @@ public abstract class RuntimeContract {
   }
 
   @Test
-  void tellsWhatTheNodeIs() {
+  void describeReportsHostnamePlatformResourcesAndVersion() {
     NodeDescription description = runtime.describe();
 
     assertThat(description.hostname()).isNotBlank();
@@ -218,7 +218,7 @@ public abstract class RuntimeContract {
   }
 
   @Test
-  void startPreparesIfNobodyDid() throws Exception {
+  void startWorksWithoutAnExplicitPrepare() throws Exception {
     Container container = create(TestProgram.EXITER, "0");
 
     await(container.start());
@@ -531,7 +531,7 @@ public abstract class RuntimeContract {
   }
 
   @Test
-  void followerGetsWhatComesAndThenTheEnd() throws Exception {
+  void followedLogDeliversNewLinesAndEndsWithTheContainer() throws Exception {
     Container container = create(TestProgram.LINES, "2");
     CollectedLog log = new CollectedLog();
     AutoCloseable reading = container.logs(LogOptions.FOLLOW, log);
@@ -545,7 +545,7 @@ public abstract class RuntimeContract {
   }
 
   @Test
-  void allOutputIsThereOnceTheEndIsKnown() throws Exception {
+  void allOutputIsAvailableOnceTheContainerHasExited() throws Exception {
     Container container = create(TestProgram.FLOOD, "200");
     await(container.start());
     await(container.exit());
@@ -575,7 +575,7 @@ public abstract class RuntimeContract {
   }
 
   @Test
-  void aLongLineIsOne() throws Exception {
+  void longLineIsNotSplit() throws Exception {
     String line = "-" + "ä".repeat(20_000);
 
     List<String> output =

@@ -122,7 +122,7 @@ class RealLoopTest {
   }
 
   @Test
-  void closeDropsWhatWaitsAndLeavesNoThread() throws InterruptedException {
+  void closeDropsQueuedTasksAndLeavesNoThread() throws InterruptedException {
     Thread thread = onLoop(Thread::currentThread);
     CountDownLatch entered = new CountDownLatch(1);
     CountDownLatch leave = new CountDownLatch(1);

@@ -47,7 +47,7 @@ class VirtualTimeTest {
   }
 
   @Test
-  void whatATimerCausesRunsAtItsTimeBeforeTheNextTimer() {
+  void workScheduledByATimerRunsOnTimeBeforeALaterTimer() {
     List<Instant> times = new ArrayList<>();
     a.schedule(
         Duration.ofSeconds(1),
@@ -117,7 +117,7 @@ class VirtualTimeTest {
   }
 
   @Test
-  void chanceFollowsFromTheSeed() {
+  void randomNumbersAreDeterminedByTheSeed() {
     Chance one = new VirtualTime(7).newChance();
     Chance same = new VirtualTime(7).newChance();
     Chance other = new VirtualTime(8).newChance();
@@ -136,7 +136,7 @@ class VirtualTimeTest {
   }
 
   @Test
-  void nobodyGetsAThread() {
+  void creatingThreadsIsUnsupported() {
     assertThatThrownBy(() -> time.newThreads("pull"))
         .isInstanceOf(UnsupportedOperationException.class)
         .hasMessageContaining("pull");

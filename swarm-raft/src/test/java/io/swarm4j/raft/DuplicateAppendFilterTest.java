@@ -99,7 +99,7 @@ class DuplicateAppendFilterTest {
   }
 
   @Test
-  void whatIsNewIsTakenAlthoughItsBeginIsCommittedHere() throws Exception {
+  void appendWithNewEntriesIsAcceptedEvenIfItsFirstEntriesAreCommitted() throws Exception {
     send(0, 2, 2);
 
     AppendEntriesReplyProto reply = send(1, 4, 2);

@@ -86,7 +86,7 @@ class MemberFailureTest {
   }
 
   @Test
-  void whatCannotBeAppliedIsToldAndNoReadIsAnswered() throws Exception {
+  void entryThatCannotBeAppliedFailsTheMemberAndItsReads() throws Exception {
     TestManager newcomer =
         joinAfterRotation(
             () -> {
@@ -101,7 +101,7 @@ class MemberFailureTest {
   }
 
   @Test
-  void aMemberThatRatisClosesSaysSo() throws Exception {
+  void memberClosedByRatisReportsAFailureAndStopsLeading() throws Exception {
     division("a").close();
 
     leader.await("the failure", copy -> copy.failure() != null);

@@ -142,7 +142,7 @@ class MembershipTest {
   }
 
   @Test
-  void aManagerThatIsNotRunningIsNotAddedAndTheGroupGoesOn() throws Exception {
+  void addingAManagerThatIsNotRunningFailsAndTheGroupKeepsWorking() throws Exception {
     group.found("a");
     TestManager leader = group.awaitLeader();
 

@@ -41,7 +41,7 @@ class RaftLogTest {
 
   @Test
   @Feature("C06")
-  void whatTheLeaderWritesIsOnEveryManager() throws Exception {
+  void leadersWritesAreReplicatedToEveryManager() throws Exception {
     group.found("a", "b", "c");
     TestManager leader = group.awaitLeader();
     for (int i = 1; i <= 20; i++) {
@@ -65,7 +65,7 @@ class RaftLogTest {
   }
 
   @Test
-  void whatWasCommittedIsThereAfterARestart() throws Exception {
+  void committedWritesSurviveARestartOfAllManagers() throws Exception {
     group.found("a", "b", "c");
     group.awaitLeader().writeAndAwait("web");
     group.stopAll();
@@ -83,7 +83,7 @@ class RaftLogTest {
   }
 
   @Test
-  void aLostLeaderIsReplacedAndCatchesUpWhenItComesBack() throws Exception {
+  void lostLeaderIsReplacedAndCatchesUpAfterARestart() throws Exception {
     group.found("a", "b", "c");
     TestManager first = group.awaitLeader();
     first.writeAndAwait("before");
@@ -254,7 +254,7 @@ class RaftLogTest {
   }
 
   @Test
-  void anEntryThatIsTooLongIsRefusedWithTheNumbersAndTheGroupGoesOn() throws Exception {
+  void oversizedEntryIsRefusedWithTheLimitAndTheGroupKeepsWorking() throws Exception {
     group.found("a", "b", "c");
     TestManager leader = group.awaitLeader();
     leader.writeAndAwait("before");

@@ -65,7 +65,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aSurvivorGoesOnAloneAndTheOldManagersDoNotReachIt() throws Exception {
+  void survivorFormsANewGroupThatTheOldManagersCannotAffect() throws Exception {
     foundAndWrite(20, "a", "b", "c");
     View before = group.get("b").state();
     stopAll();
@@ -194,7 +194,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aDamagedLogRefusesTheStartAndSaysWhatToDo() throws Exception {
+  void damagedLogFailsTheStartAndTheErrorSuggestsRejoining() throws Exception {
     foundAndWrite(30, "a");
     stopAll();
     flipByteInTheMiddle(newest("log_"));

@@ -37,7 +37,7 @@ class StandstillTest {
   }
 
   @Test
-  void aLeaderThatStoodStillGoesOn() throws Exception {
+  void leaderKeepsItsLeadershipAfterAProcessPause() throws Exception {
     Process child =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

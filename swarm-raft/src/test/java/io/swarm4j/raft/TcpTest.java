@@ -157,7 +157,7 @@ class TcpTest {
   }
 
   @Test
-  void aManagerComesBackAtAnotherAddress() throws Exception {
+  void managerRejoinsAtAnotherAddress() throws Exception {
     found("a", "b", "c");
     group.awaitLeader().writeAndAwait("before");
     group.awaitOnAll("before");
@@ -191,7 +191,7 @@ class TcpTest {
   }
 
   @Test
-  void aManagerThatEndedInGoodOrderStartsFromASnapshotAndGoesOnWithTheOthers() throws Exception {
+  void cleanlyStoppedManagerStartsFromASnapshotAndCatchesUp() throws Exception {
     found("a", "b", "c");
     for (int i = 1; i <= 100; i++) {
       group.awaitLeader().writeAndAwait("s" + i);

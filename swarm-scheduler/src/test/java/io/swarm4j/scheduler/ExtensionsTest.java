@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 class ExtensionsTest {
 
   @Test
-  void aFilterRefusesNodesByWhatTheyAre() {
+  void filterCanRefuseNodesByTheirAttributes() {
     World world = world(onNode("licence", (spec, node) -> node.hostname().equals("w2")));
     world.nodes("w1", "w2", "w3");
 
@@ -32,7 +32,7 @@ class ExtensionsTest {
   }
 
   @Test
-  void aFilterRefusesNodesByWhatRunsThere() {
+  void filterCanRefuseNodesByTheirCurrentTasks() {
     World world =
         world(
             new Filter() {
@@ -122,7 +122,7 @@ class ExtensionsTest {
   }
 
   @Test
-  void aFilterThatCanNotSayWhetherItAppliesRefusesAllNodes() {
+  void filterWhoseAppliesToThrowsRefusesAllNodes() {
     World world =
         world(
             new Filter() {
@@ -171,7 +171,7 @@ class ExtensionsTest {
   }
 
   @Test
-  void weightsTellWhichScorerCountsMore() {
+  void weightsDetermineWhichScorerPrevails() {
     World world =
         new World(
             PlacementOptions.builder()

@@ -127,7 +127,7 @@ class FiltersTest {
   }
 
   @Test
-  void namedGenericResourcesAreGivenOutByNameAndComeBack() {
+  void namedGenericResourcesAreAssignedByNameAndReleasedWhenATaskEnds() {
     world.node(
         "w1",
         Map.of(),

@@ -42,7 +42,7 @@ class ManyWaitingTest {
       };
 
   @Test
-  void aServiceWithRulesWakesOnlyThoseThatMentionIt() {
+  void newServiceWakesOnlyWaitingServicesWhoseRulesMentionIt() {
     World world = new World(PlacementOptions.builder().seed(1).filter(noting).build());
     world.nodes("a", "b", "c");
     world.run(Specs.plain("db"), 1);

@@ -52,7 +52,7 @@ class PreferencesTest {
   }
 
   @Test
-  void whatAFullBranchCanNotTakeGoesToTheOthers() {
+  void tasksThatDoNotFitInAFullZoneAreSpreadOverTheOtherZones() {
     world.node("a0", Map.of("zone", "a"), Resources.of(2, 0));
     world.node("b0", Map.of("zone", "b"), Resources.of(20, 0));
     world.node("c0", Map.of("zone", "c"), Resources.of(20, 0));
@@ -85,7 +85,7 @@ class PreferencesTest {
   }
 
   @Test
-  void engineLabelsServeToo() {
+  void tasksCanBeSpreadOverEngineLabels() {
     world.node(
         "x0", Map.of(), NodeDescriptionBuilder.builder().engineLabels(Map.of("os", "x")).build());
     world.node(

@@ -70,7 +70,7 @@ class RulesTest {
   }
 
   @Test
-  void aServiceThatMovesComesBackToThoseThatMustBeNearIt() {
+  void replacementTaskIsPlacedNearTheServicesThatRequireIt() {
     Service db = world.run(Specs.plain("db"), 1);
     Service app = world.run(spec("app", Affinity.near("db")), 1);
     String home = world.places(app).get(0);
@@ -145,7 +145,7 @@ class RulesTest {
   }
 
   @Test
-  void anExplanationNamesWhatStandsInTheWay() {
+  void explanationNamesTheServiceThatViolatesARule() {
     world.run(Specs.constrained("batch", "node.hostname==a1"), 1);
     Service web = world.run(spec("web", Affinity.apart("batch").by(ZONE), Affinity.near("db")), 1);
 

@@ -59,7 +59,7 @@ class SpreadTest {
 
   @Test
   @Feature("G12")
-  void nodesThatComeBackGetNothingUntilSomethingHasToBePlaced() {
+  void reactivatedNodeGetsTasksOnlyWhenNewTasksArePlaced() {
     world.nodes("w1", "w2", "w3");
     world.availability("w3", Availability.DRAIN);
     Service api = world.run(Specs.plain("api"), 4);
@@ -117,7 +117,7 @@ class SpreadTest {
   }
 
   @Test
-  void fourFailuresDoNotCount() {
+  void nodeIsStillChosenAfterFourFailures() {
     world.nodes("w1", "w2");
     Service bad = world.service(Specs.plain("bad"));
     world.run(Specs.constrained("load", "node.hostname==w2"), 3);

@@ -17,7 +17,7 @@ class TablesTest {
   private final Chance chance = Chance.seeded(11);
 
   @Test
-  void countsAreThoseOfAMap() {
+  void intCountsAgreeWithAHashMapUnderRandomOperations() {
     IntCounts counts = new IntCounts();
     Map<Integer, Integer> expected = new HashMap<>();
     for (int i = 0; i < 200_000; i++) {
@@ -44,7 +44,7 @@ class TablesTest {
   }
 
   @Test
-  void theTaskIndexIsAMap() {
+  void taskIndexAgreesWithAHashMapUnderRandomOperations() {
     Ids ids = new Ids(chance);
     TaskIndex index = new TaskIndex();
     List<TaskId> tasks = new ArrayList<>();
@@ -86,7 +86,7 @@ class TablesTest {
   }
 
   @Test
-  void levelsAreMetInOrder() {
+  void levelsAreIteratedInAscendingOrder() {
     Levels levels = new Levels();
     levels.reset(Bits.words(200));
     int[] tasks = new int[200];

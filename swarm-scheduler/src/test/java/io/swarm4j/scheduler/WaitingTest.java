@@ -82,7 +82,7 @@ class WaitingTest {
   }
 
   @Test
-  void theTextFollowsTheNodes() {
+  void waitingReasonIsUpdatedWhenNodesAreAddedOrRemoved() {
     world.nodes("m1");
     Service onW4 = world.run(Specs.constrained("onw4", ELSEWHERE), 3);
 
@@ -100,7 +100,7 @@ class WaitingTest {
   }
 
   @Test
-  void whatDoesNotMatterWritesNothing() {
+  void changesIrrelevantToPendingTasksCauseNoWrites() {
     world.nodes("m1", "w1");
     Service web = world.run(Specs.plain("web"), 4);
     Service onW4 = world.run(Specs.constrained("onw4", ELSEWHERE), 100);
@@ -194,7 +194,7 @@ class WaitingTest {
   }
 
   @Test
-  void anotherLeaderGoesOnWhereTheLastOneStopped() {
+  void newLeaderKeepsPlacementsAndPlacesWaitingTasksLater() {
     world.node("w1", Map.of(), Resources.of(2, 0));
     Service web = world.run(Specs.reserving("web", 1, 0), 3);
 

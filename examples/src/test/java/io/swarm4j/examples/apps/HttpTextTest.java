@@ -48,7 +48,7 @@ class HttpTextTest {
         "GET / HTTP/1.1\r\nContent-Length: 4\r\n\r\nabc",
         "GET / HTTP/1.1\r\nHost"
       })
-  void refusesWhatIsMalformedOrBreaksOff(String text) {
+  void refusesMalformedOrTruncatedMessages(String text) {
     assertThatThrownBy(() -> HttpText.read(bytes(text))).isInstanceOf(ProtocolException.class);
   }
 

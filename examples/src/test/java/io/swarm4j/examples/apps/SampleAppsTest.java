@@ -73,7 +73,7 @@ class SampleAppsTest {
   }
 
   @Test
-  void customerKnowsCustomersAndRefusesWhatIsNone() throws IOException {
+  void customerAppServesCustomersAndRejectsInvalidIdsAndPaths() throws IOException {
     run("customers", "swarm4j/customer", spec -> spec);
     await("customers");
 
@@ -119,7 +119,7 @@ class SampleAppsTest {
   }
 
   @Test
-  void payrollTellsItsVersionAndAnUpdateChangesIt() throws IOException {
+  void payrollReportsItsVersionBeforeAndAfterAnUpdate() throws IOException {
     run("pay", "swarm4j/payroll:1", spec -> spec);
     await("pay");
     assertThat(get("pay", "/").body()).contains("version 1");

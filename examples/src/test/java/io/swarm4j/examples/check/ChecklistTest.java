@@ -31,7 +31,7 @@ class ChecklistTest {
   }
 
   @Test
-  void tellsWhatAFailedCheckExpectedAndSawAndGoesOn() {
+  void failedCheckPrintsExpectedAndActualAndLaterChecksStillRun() {
     list.check(
         "one",
         () -> {

@@ -25,7 +25,7 @@ class DockerHealthScenarioTest extends DockerScenarioTest {
   @Test
   @Scenario({"SC-141", "SC-142"})
   @Feature({"N16", "N17", "N21", "N22", "N23"})
-  void onlyACheckHealsByItself() throws Exception {
+  void brokenTaskIsReplacedAutomaticallyOnlyWithAHealthCheck() throws Exception {
     lab.create("cow", "-p", "7000:3000", "--update-monitor", "100ms", "swarm4j/cowsay");
     String broken = lab.running("cow").get("cow.1");
     in("cow.1", "rm /usr/games/fortune");

@@ -48,7 +48,7 @@ class EngineScenarioTest extends DockerScenarioTest {
   @Test
   @Scenario({"SC-001", "SC-004", "SC-005"})
   @Feature({"A02", "A05", "A06", "A12", "B05"})
-  void publishedContainersAndWhatBecomesOfThemWhenTheyCrash() throws Exception {
+  void standaloneContainersPublishPortsAndRestartOnlyWithARestartPolicy() throws Exception {
     run("one", "-p", "8088:80", "-e", "TITLE=nginx", "nginx");
     run("two", "-p", "8089:80", "-e", "TITLE=Apache", "nginx");
     assertThat(get(8088, "/")).contains("nginx");

@@ -142,7 +142,7 @@ class HealthScenarioTest extends ScenarioTest {
 
   @Test
   @Feature({"Q03", "Q04"})
-  void whoWatchesAServiceMayDoSoBeforeItExists() {
+  void serviceCanBePolledBeforeItExists() {
     String[] watched = {"service", "ls", "--filter", "name=web", "--format", "{{.Replicas}}"};
     assertThat(lab.ok(watched)).isEmpty();
     assertThat(lab.docker("service", "ps", "web").err()).contains("no such service: web");

@@ -38,7 +38,7 @@ class MembershipScenarioTest {
   @Test
   @Scenario({"SC-010", "SC-011", "SC-020", "SC-021", "SC-023"})
   @Feature({"B03", "B05", "B07", "B08", "B09", "C01"})
-  void fromNoSwarmToOneAndBack() throws Exception {
+  void nodesCanInitJoinAndLeaveASwarm() throws Exception {
     DockerCli m1 = machines.start("m1");
     DockerCli w1 = machines.start("w1");
     for (DockerCli each : List.of(m1, w1)) {
@@ -118,7 +118,7 @@ class MembershipScenarioTest {
   @Test
   @Scenario("SC-028")
   @Feature({"D14", "D15"})
-  void aNodeIsRemovedByForceAndComesBack() throws Exception {
+  void forciblyRemovedNodeRejoinsWithANewIdAfterLeaving() throws Exception {
     DockerCli m1 = machines.manager("m1");
     DockerCli w2 = machines.start("w2");
     w2.run(Machines.join(m1, "worker")).ok();

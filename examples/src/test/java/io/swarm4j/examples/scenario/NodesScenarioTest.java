@@ -61,7 +61,7 @@ class NodesScenarioTest extends ScenarioTest {
   @Test
   @Scenario("SC-051")
   @Feature({"H04", "H07"})
-  void theIngressNetworkIsThereFromTheStart() {
+  void ingressNetworkExistsFromTheStart() {
     assertThat(lab.lines("network", "ls", "--format", "{{.Name}} {{.Driver}} {{.Scope}}"))
         .contains("ingress overlay swarm");
     assertThat(
@@ -110,7 +110,7 @@ class NodesScenarioTest extends ScenarioTest {
   @Test
   @Scenario("SC-040")
   @Feature("D10")
-  void pauseKeepsWhatRunsAndTakesNothingNew() throws Exception {
+  void pausedNodeKeepsItsTasksAndGetsNoNewTasks() throws Exception {
     lab.create("web", "--replicas", "3", "nginx");
     lab.ok("node", "update", "--availability", "pause", "w1");
     lab.ok("service", "scale", "-d", "web=6");
@@ -201,7 +201,7 @@ class NodesScenarioTest extends ScenarioTest {
   @Test
   @Scenario("SC-187")
   @Feature({"D08", "G06"})
-  void labelsAndPlatformsDecide() throws Exception {
+  void labelAndPlatformConstraintsRestrictPlacement() throws Exception {
     lab.ok("node", "update", "--label-add", "type=spot", "w1");
     lab.create(
         "steady",

@@ -85,7 +85,7 @@ class OneDockerNodeScenarioTest extends DockerScenarioTest {
       value = {"SC-016", "SC-018", "SC-019"},
       note = "requests spread over all replicas behind one address; rates are the bench's")
   @Feature({"E09", "E22"})
-  void scalingKeepsWhatRuns() throws Exception {
+  void scalingKeepsTheRunningContainers() throws Exception {
     lab.create("web", "-p", "8080:80", "nginx");
     List<String> before = containers();
     for (int replicas : new int[] {2, 3, 4}) {

@@ -81,7 +81,7 @@ class ServicesScenarioTest extends ScenarioTest {
   @Test
   @Scenario({"SC-061", "SC-063", "SC-060", "SC-066"})
   @Feature({"F13", "F15", "G05", "G07", "G08", "G09", "G14", "G15", "I04", "I06"})
-  void whatIsImpossibleWaitsForItsNode() throws Exception {
+  void unschedulableTaskStaysPendingUntilAMatchingNodeJoins() throws Exception {
     lab.create("cadvisor", "--mode", "global", "host");
     lab.ok(
         "service",
@@ -142,7 +142,7 @@ class ServicesScenarioTest extends ScenarioTest {
   @Test
   @Scenario("SC-069")
   @Feature({"E12", "F10"})
-  void scaledToZeroItNeverRuns() throws Exception {
+  void serviceScaledToZeroStartsNoTaskWhenANodeJoins() throws Exception {
     lab.create("exploder", "swarm4j/customer");
     lab.ok("service", "scale", "-d", "exploder=0");
     Lab.poll(() -> lab.replicas("exploder"), "0/0"::equals);

@@ -192,7 +192,7 @@ class StacksScenarioTest extends ScenarioTest {
   @Feature({
     "M18", "N01", "N02", "N03", "N09", "N10", "N11", "N16", "N17", "N18", "N19", "I09", "Q05"
   })
-  void onlyAHealthCheckFindsOut() throws Exception {
+  void brokenAppIsDetectedAndReplacedOnlyWithAHealthCheck() throws Exception {
     String calc =
         """
         version: '3.1'

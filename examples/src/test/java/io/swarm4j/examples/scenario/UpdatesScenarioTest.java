@@ -158,7 +158,7 @@ class UpdatesScenarioTest extends ScenarioTest {
   @Test
   @Scenario({"SC-096", "SC-097"})
   @Feature({"J17", "J18", "J19", "I07"})
-  void aFailingUpdatePausesAndGoesOnWhenTold() throws Exception {
+  void failingUpdatePausesAndAnotherUpdateResumesIt() throws Exception {
     pay(3, "--update-delay", "2s");
     lab.ok("service", "update", "-d", "--update-monitor", "30s", "pay");
     Map<String, String> before = lab.running("pay");

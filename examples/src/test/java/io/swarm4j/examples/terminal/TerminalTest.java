@@ -36,7 +36,7 @@ class TerminalTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0 s", "-5, 0 s", "119, 119 s", "120, 2 min", "7199, 119 min", "7200, 2 h"})
-  void agesAreShort(long seconds, String text) {
+  void agesAreFormattedCompactly(long seconds, String text) {
     assertThat(StateTable.age(Duration.ofSeconds(seconds))).isEqualTo(text);
   }
 
@@ -81,7 +81,7 @@ class TerminalTest {
   }
 
   @Test
-  void whatDoesNotFitOnTheScreenIsCountedInstead() {
+  void linesThatDoNotFitOnTheScreenAreReplacedByACount() {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     Screen screen = Screen.of(new PrintStream(output, true, StandardCharsets.UTF_8), 5);
 

@@ -19,7 +19,7 @@ class AssignedDevicesTest {
   }
 
   @Test
-  void deviceFilesComeBesideThoseOfTheSpec() {
+  void assignedDeviceFilesAreAddedToTheSpecsDevices() {
     config.withDevices(new Device("r", "/dev/null", "/dev/null"));
 
     assign(new Named("serial", "/dev/ttyS0"), new Named("serial", "/dev/ttyS1"));
@@ -52,7 +52,7 @@ class AssignedDevicesTest {
   }
 
   @Test
-  void whatIsNoDeviceChangesNothing() {
+  void genericResourcesThatAreNotDevicesAddNoDeviceToTheContainer() {
     assign(new Named("gpu", "A"), new Discrete("licence", 2));
 
     assertThat(config.getDevices()).isNull();

@@ -40,7 +40,7 @@ class ContainerRemovalsTest {
   }
 
   @Test
-  void whatIsRefusedIsToldWithItsCauseUntilItIsGone() {
+  void refusedRemovalIsReportedAsStuckWithItsCauseUntilItSucceeds() {
     Instant start = time.now();
     CompletableFuture<Void> gone = remove();
     time.advance(Duration.ofMinutes(10));

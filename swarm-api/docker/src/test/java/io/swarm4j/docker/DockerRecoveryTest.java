@@ -118,7 +118,7 @@ class DockerRecoveryTest {
   @ParameterizedTest
   @EnumSource(End.class)
   @Feature("F03")
-  void nextLifeKnowsWhatThereIs(End end) throws Exception {
+  void restartedRuntimeRecoversOnlyContainersThatWereStarted(End end) throws Exception {
     TaskContext task = task();
     live(task, end);
 

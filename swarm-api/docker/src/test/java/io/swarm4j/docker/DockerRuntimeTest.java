@@ -221,7 +221,7 @@ class DockerRuntimeTest {
   }
 
   @Test
-  void nameAndLabelsTellTheTask() throws Exception {
+  void containerNameAndLabelsIdentifyTheTask() throws Exception {
     Container container = started(sleeper().withLabels(Map.of("colour", "red")));
 
     assertThat(inspect(container, "{{.Name}}")).isEqualTo("/test.1." + container.task());
@@ -264,7 +264,7 @@ class DockerRuntimeTest {
    * shortly after the start until the exit.
    */
   @Test
-  void tooMuchMemoryIsToldApartFromOtherEnds() throws Exception {
+  void outOfMemoryExitIsReportedAsOutOfMemory() throws Exception {
     Container container =
         started(
             TestTask.of(shell("sleep 2; tail -c 100m /dev/zero | cat; sleep 1; exit 1"))
@@ -492,7 +492,7 @@ class DockerRuntimeTest {
 
   @Test
   @Feature({"N01", "N08", "N09", "N10", "N21"})
-  void engineChecksTheHealthAsItsImageOrSpecSays() throws Exception {
+  void engineRunsTheHealthCheckOfTheImageOrTheSpec() throws Exception {
     HealthCheck quick =
         new HealthCheck(
             new HealthCheck.Probe.Shell("test ! -e /broken"),
@@ -690,8 +690,7 @@ class DockerRuntimeTest {
   }
 
   @Test
-  void programOfAnotherPlatformThatTheMachineDoesNotEmulateIsToldByBothPlatforms()
-      throws Exception {
+  void programForAnotherPlatformFailsWithAMessageNamingBothPlatforms() throws Exception {
     Path root = Files.createDirectory(dir.resolve("root"));
     Files.write(root.resolve("program"), new byte[] {0x7f, 'E', 'L', 'F', 2, 1, 1, 0, 0});
     root.resolve("program").toFile().setExecutable(true);

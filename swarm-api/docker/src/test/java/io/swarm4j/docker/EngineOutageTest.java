@@ -58,7 +58,7 @@ class EngineOutageTest {
   }
 
   @Test
-  void tasksOutliveADeadEngineAndStepsGoOnWhenItIsBack() throws Exception {
+  void tasksSurviveAnEngineOutageAndPendingOperationsResumeAfterIt() throws Exception {
     try (DockerRuntime runtime = open()) {
       Container running = runtime.create(sleeper().context());
       await(running.start());

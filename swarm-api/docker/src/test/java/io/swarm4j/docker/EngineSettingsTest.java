@@ -25,7 +25,7 @@ class EngineSettingsTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void optionsAreThoseOfTheProcessThatHasTheDataDirectory() throws IOException {
+  void optionsAreReadFromTheDaemonThatOwnsTheDataDirectory() throws IOException {
     engine("1", "--dns=10.0.0.1", "{}");
     Path data =
         engine(

@@ -106,7 +106,7 @@ class HostWatchTest {
           ip  | ip rule add pref 100 table 5344; ip rule del pref 100
           ip  | ip addr add 192.0.2.2/32 dev eth0; ip addr del 192.0.2.2/32 dev eth0
           """)
-  void aMonitorTellsOfAChangeAndEndsWithItsNode(String program, String change) {
+  void monitorReportsChangesAndItsProcessEndsOnClose(String program, String change) {
     Semaphore told = new Semaphore(0);
     try (KernelMonitor monitor = monitor(program)) {
       monitor.start(told::release);
@@ -136,7 +136,7 @@ class HostWatchTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"killed", "flooded"})
-  void aMonitorThatEndsSaysSo(String fate) {
+  void monitorNotifiesItsListenerWhenItStopsListening(String fate) {
     Semaphore told = new Semaphore(0);
     try (KernelMonitor monitor = monitor("ip")) {
       monitor.start(told::release);
@@ -154,7 +154,7 @@ class HostWatchTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"nothing", "dead monitors", "a burst", "legacy iptables"})
-  void rulesComeBackAndRoutesAreKnownAfter(String trouble) {
+  void flushedRulesAreRestoredAndNewRoutesAreDetected(String trouble) {
     String iptables = trouble.equals("legacy iptables") ? "iptables-legacy" : "iptables-nft";
     shell(iptables + " -P FORWARD DROP");
     Runnable enter = () -> HostRuntimes.enter(Path.of(host.path()));

@@ -196,7 +196,7 @@ class KernelPortsTest extends OnKernelPlane {
   }
 
   @Test
-  void aPortIsOpenOnTheInterfaceThatItNamesAloneAndAMissingOneIsTold() {
+  void portOpensOnlyOnItsNamedInterfaceAndAMissingInterfaceIsReported() {
     runPartly(
         web("bound").withEndpoint(EndpointSpec.publish(on("eth0", 5004), on("nowhere7", 5014))));
 
@@ -238,7 +238,7 @@ class KernelPortsTest extends OnKernelPlane {
   }
 
   @Test
-  void aPortThatAForeignProgramHoldsOnOneNodeIsLeftToItAndTold() throws Exception {
+  void portHeldByAnotherProgramOnANodeIsLeftAloneAndReported() throws Exception {
     Host host = HOSTS.host(1);
     Process foreign =
         new ProcessBuilder(

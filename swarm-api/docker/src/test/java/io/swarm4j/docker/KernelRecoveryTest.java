@@ -135,7 +135,7 @@ class KernelRecoveryTest extends OnKernelPlane {
   }
 
   @Test
-  void rulesThatAFirewallHasFlushedComeBackByThemselves() {
+  void rulesFlushedByAFirewallAreRestoredAutomatically() {
     HOSTS.host(1).shell("nft delete table ip swarm4j");
 
     everyNodeAnswers(5000);
@@ -143,7 +143,7 @@ class KernelRecoveryTest extends OnKernelPlane {
   }
 
   @Test
-  void theDoctorNamesWhatOthersHaveChangedOnANodeAndRepairsIt() {
+  void doctorReportsAndRepairsExternalChangesOnANode() {
     assertThat(swarm.doctor().check())
         .allMatch(Diagnosis::isHealthy)
         .extracting(Diagnosis::place)

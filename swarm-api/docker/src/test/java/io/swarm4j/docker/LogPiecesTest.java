@@ -67,7 +67,7 @@ class LogPiecesTest {
   }
 
   @Test
-  void whatIsWithoutTimeOrLineEndIsNotLost() {
+  void linesWithoutATimestampOrALineEndAreNotLost() {
     pieces.add((AT + "one\nno time\nbare\n" + AT + "end").getBytes(UTF_8));
     assertThat(lines).containsExactly(line("one"), line("no time"), line("bare"));
     pieces.finish();

@@ -15,7 +15,7 @@ class LogPositionTest {
   }
 
   @Test
-  void whatWasReadIsPassedOverOnceItComesAgain() {
+  void linesAlreadyReadAreSkippedAfterARewind() {
     assertThat(position.pass(STDOUT, at(1))).isTrue();
     assertThat(position.pass(STDOUT, at(2))).isTrue();
     assertThat(position.pass(STDOUT, at(2))).isTrue();
@@ -43,7 +43,7 @@ class LogPositionTest {
   }
 
   @Test
-  void whatWasBeforeTheFirstLineStaysOut() {
+  void linesOlderThanTheStartPositionAreSkipped() {
     position.pass(STDOUT, at(2));
     position.rewind();
     assertThat(position.pass(STDERR, at(1))).isFalse();

@@ -87,7 +87,7 @@ class PulledImagesTest {
   }
 
   @Test
-  void publicImagesAndThoseOfTheOperatorAreOpenToAllWhileTheRegistryIsDown() {
+  void publicAndLocallyLoadedImagesServeAllScopesWhileTheRegistryIsDown() {
     run(ACME, PUBLIC, null);
     run(ACME, PRIVATE, ImageStoreStub.PASSWORD);
     stub.load("registry.test/loaded:1", ImageStoreStub.id(3));

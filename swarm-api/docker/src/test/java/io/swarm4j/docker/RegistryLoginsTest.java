@@ -48,7 +48,7 @@ class RegistryLoginsTest {
   }
 
   @Test
-  void whatIsNoLoginIsPassedOver() {
+  void malformedTaskLoginIsSkippedInFavourOfTheNodesLogin() {
     assertThat(logins("app", "[1]")).extracting(AuthConfig::getUsername).containsExactly("node");
   }
 }

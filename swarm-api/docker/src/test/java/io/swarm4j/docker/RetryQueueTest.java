@@ -94,7 +94,7 @@ class RetryQueueTest {
   }
 
   @Test
-  void whatTheEngineFailsAtIsRepeatedEverLessOftenAndToldUntilItIsDone() {
+  void failedEngineCallIsRetriedWithBackoffAndReportedUntilItSucceeds() {
     Instant start = time.now();
     CompletableFuture<String> answer = signal("web.1");
     pass(Duration.ofSeconds(9));
@@ -116,7 +116,7 @@ class RetryQueueTest {
   }
 
   @Test
-  void nothingIsAskedOfAnEngineThatIsOutOfReach() {
+  void noCallIsAttemptedWhileTheEngineIsUnreachable() {
     refusal = null;
     inReach = false;
     CompletableFuture<String> answer = signal("web.1");
@@ -133,7 +133,7 @@ class RetryQueueTest {
   }
 
   @Test
-  void whatWillNeverSucceedFails() {
+  void callFailsWithoutRetryIfTheContainerIsUnknownOrTheCallIsUnwanted() {
     refusal = new NotFoundException("no such container");
     CompletableFuture<String> unknown = signal("web.1");
     work();

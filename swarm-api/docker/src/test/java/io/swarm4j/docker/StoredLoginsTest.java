@@ -65,7 +65,7 @@ class StoredLoginsTest {
     "other.example/app,"
   })
   @Feature("U03")
-  void eachRegistryHasItsOwn(String image, String user) throws IOException {
+  void loginIsSelectedByTheImagesRegistry(String image, String user) throws IOException {
     configure(
         """
         {"auths":{"https://index.docker.io/v1/":{"auth":"%s"},"10.0.0.9:5000":{"auth":"%s"},

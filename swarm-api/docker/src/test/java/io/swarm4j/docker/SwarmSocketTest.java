@@ -109,7 +109,7 @@ class SwarmSocketTest {
   }
 
   @Test
-  void theNextLifeOfTheNodeTakesOverAllButThoseWhoseSocketIsDead(@TempDir Path folder)
+  void restartedNodeRecoversAllContainersExceptThoseWithAStaleSocket(@TempDir Path folder)
       throws IOException {
     serve();
     started(mounting(ofEngine));

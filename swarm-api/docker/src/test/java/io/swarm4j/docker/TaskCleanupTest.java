@@ -174,7 +174,7 @@ class TaskCleanupTest {
   }
 
   @Test
-  void networkThatAnEarlierLifeLeftGoesAtTheStartUnlessAContainerIsOnIt() throws Exception {
+  void leftoverNetworkIsRemovedAtStartupUnlessAContainerUsesIt() throws Exception {
     for (String name : List.of("swarm4j-left", "swarm4j-used")) {
       host.docker("network", "create", "--label", "io.swarm4j=network", name);
     }

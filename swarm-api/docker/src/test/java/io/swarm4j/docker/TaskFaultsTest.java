@@ -89,8 +89,7 @@ class TaskFaultsTest {
   @TempDir Path dir;
 
   @Test
-  void whatTheEngineRefusesIsTheReasonOfItsTasksWhichComeEverLaterAndLeaveNothing()
-      throws Exception {
+  void engineRefusalsAreReportedInTheTasksAndLeaveNoContainers() throws Exception {
     Host host = HOSTS.host(0);
     try (EngineProxy proxy = new EngineProxy(dir.resolve("proxy.sock"), host.socket())) {
       proxy.rule(

@@ -124,7 +124,7 @@ class ContainerKeysTest {
   }
 
   @Test
-  void rightsAreTakenOver() {
+  void capabilitiesPrivilegedAndDevicesAreRead() {
     assertThat(
             container(
                     "cap_add: [NET_ADMIN], cap_drop: [ALL], privileged: true, devices:"

@@ -28,7 +28,7 @@ class DeployReaderTest {
 
   @Test
   @Feature("M16")
-  void modeSaysHowManyTasks() {
+  void modeAndReplicasAreReadIntoTheServiceMode() {
     assertThat(web("").mode()).isEqualTo(new ServiceMode.Replicated(1));
     assertThat(deploy("replicas: 5").mode()).isEqualTo(new ServiceMode.Replicated(5));
     assertThat(deploy("replicas: 0").mode()).isEqualTo(new ServiceMode.Replicated(0));
@@ -50,7 +50,7 @@ class DeployReaderTest {
 
   @Test
   @Feature("M15")
-  void placementIsTakenOver() {
+  void placementIsReadIntoTheTaskSpec() {
     assertThat(
             deploy(
                     "placement: {constraints: ['node.role == manager', node.labels.z!=a],"

@@ -177,8 +177,8 @@ class DockerComposeConfigTest {
     "profiles.yml, '', ui",
     "base.yml override.yml, '', ''"
   })
-  void aProjectMeansWhatComposePrintsForIt(String files, String profiles, String services)
-      throws Exception {
+  void projectIsReadLikeTheOutputOfDockerComposeConfig(
+      String files, String profiles, String services) throws Exception {
     ComposeOptions.Builder options = ComposeOptions.builder("shop").meaning(Meaning.COMPOSE);
     Stack expected =
         ComposeFile.read(

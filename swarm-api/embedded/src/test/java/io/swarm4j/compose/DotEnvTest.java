@@ -112,7 +112,7 @@ class DotEnvTest {
   }
 
   @Test
-  void quotedValuesGoOnOverLines() {
+  void quotedValuesMaySpanSeveralLines() {
     assertThat(read("# all\rA=\"one\r\ntwo\\tthree\"\r\nB='x\n\n y'\nC=3\n", Map.of()))
         .isEqualTo(Map.of("A", "one\ntwo\tthree", "B", "x\n\n y", "C", "3"));
   }

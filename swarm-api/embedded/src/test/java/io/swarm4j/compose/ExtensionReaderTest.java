@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class ExtensionReaderTest {
 
   @Test
-  void aGrantSaysWhatANewVersionDoes() {
+  void xOnChangeSetsTheChangePolicyOfASecretOrConfig() {
     Stack stack =
         Yml.read(
             """
@@ -44,7 +44,7 @@ class ExtensionReaderTest {
   }
 
   @Test
-  void anUpdateHasADeadlineAndSaysWhatBecomesOfFailedSlotsWhileItIsPaused() {
+  void progressDeadlineAndWhilePausedAreReadIntoTheUpdatePolicy() {
     UpdatePolicy policy =
         Objects.requireNonNull(
             Yml.web("deploy: {update_config: {x-progress-deadline: 10m, x-while-paused: hold}}")
@@ -105,7 +105,7 @@ class ExtensionReaderTest {
   }
 
   @Test
-  void whatExcludesEachOtherIsRefusedAllAtOnceAndWithItsPlace() {
+  void conflictingSettingsAreAllReportedTogetherWithTheirPaths() {
     assertThat(
             Yml.faults(
                 """

@@ -31,7 +31,8 @@ class HabitsTest {
 
   @ParameterizedTest
   @MethodSource("files")
-  void whatIsWrittenIsReadAsItIsMeant(Path file) throws IOException {
+  void commonSpellingsAreReadLikeTheirCanonicalFormWithTheExpectedWarnings(Path file)
+      throws IOException {
     ComposeOptions options =
         ComposeOptions.builder("bakery").environment(Map.of("SHIFT", "night")).build();
     Stack stack = ComposeFile.read(file, options);

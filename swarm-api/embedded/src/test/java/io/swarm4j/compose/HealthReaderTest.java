@@ -24,7 +24,7 @@ class HealthReaderTest {
   }
 
   @Test
-  void allTimesAreTakenOver() {
+  void allDurationsAndTheRetriesAreRead() {
     assertThat(
             container(
                     "healthcheck: {test: x, interval: 1m30s, timeout: 500ms, retries: 4,"
@@ -67,7 +67,7 @@ class HealthReaderTest {
   }
 
   @Test
-  void faultsStandAtTheirKey() {
+  void errorsPointToTheOffendingKey() {
     assertThat(webFaults("healthcheck: {test: x, disable: true}"))
         .containsExactly(
             "c.yml:1:60: services.web.healthcheck.disable: test and disable exclude each other;"

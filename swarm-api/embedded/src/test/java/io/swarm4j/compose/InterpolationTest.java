@@ -86,7 +86,7 @@ class InterpolationTest {
   }
 
   @Test
-  void requiredVariablesSayWhatIsMissing() {
+  void errorForAMissingRequiredVariableNamesTheVariable() {
     assertThatThrownBy(() -> apply("${UNSET:?say which}"))
         .hasMessage("variable UNSET is required: say which");
     assertThatThrownBy(() -> apply("${EMPTY:?}")).hasMessage("variable EMPTY is required; set it");
@@ -100,7 +100,7 @@ class InterpolationTest {
   }
 
   @Test
-  void variablesThatAreNotSetAreToldUnlessThereIsADefault() {
+  void unsetVariablesAreReportedUnlessTheyHaveADefault() {
     List<String> unset = new ArrayList<>();
 
     Interpolation.apply("$A ${B} ${C:-x} ${SET:-$D} ${E:+$F}", VARIABLES, unset::add, () -> {});

@@ -115,7 +115,7 @@ class MountReaderTest {
   }
 
   @Test
-  void faultsStandAtTheirMount() {
+  void errorsPointToTheOffendingMount() {
     assertThat(
             webFaults(
                 "volumes: ['data:/a', /b, '/c:/b', '/d:rel', '/e:/f:what', '/g:', {target: /h},"

@@ -62,7 +62,7 @@ class NetworksTest {
 
   @Test
   @Feature("M20")
-  void allSettingsAreTakenOver() {
+  void allSettingsAreReadIntoTheNetworkSpec() {
     Stack stack =
         Yml.read(
             """
@@ -123,7 +123,7 @@ class NetworksTest {
   }
 
   @Test
-  void faultsStandAtTheirKey() {
+  void errorsPointToTheOffendingKey() {
     assertThat(
             faults(
                 """

@@ -52,7 +52,7 @@ class PayloadTest {
 
   @Test
   @Feature({"M19", "O06"})
-  void longFormSaysNameOwnerAndMode() {
+  void longFormSetsTargetOwnerAndMode() {
     Stack stack =
         read(
             "services: {web: {image: i, secrets: [{source: a, target: b, uid: '103', gid: 104,"

@@ -69,13 +69,13 @@ class PlacementCasesTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void tasksGoWhereTheRulesOfTheJavaApiSay(String line) {
+  void tasksArePlacedByTheRulesOfTheJavaApi(String line) {
     check(line, PlacementCasesTest::built);
   }
 
   @ParameterizedTest
   @MethodSource("cases")
-  void tasksGoWhereTheRulesOfAComposeFileSay(String line) {
+  void tasksArePlacedByTheRulesOfAComposeFile(String line) {
     check(line, PlacementCasesTest::composed);
   }
 

@@ -34,7 +34,7 @@ class PortReaderTest {
   }
 
   @Test
-  void rangesAreWrittenOut() {
+  void portRangesAreExpanded() {
     assertThat(ports("['8080-8082:80-82', '3000-3001', '9000-9001:90']"))
         .containsExactly(
             PortSpec.ingress(8080, 80),
@@ -57,7 +57,7 @@ class PortReaderTest {
   }
 
   @Test
-  void longFormSaysTheSame() {
+  void longFormIsReadIntoPortSpecs() {
     assertThat(
             ports(
                 "[{target: 80, published: 8080}, {target: 53, published: '53', protocol: udp, mode:"

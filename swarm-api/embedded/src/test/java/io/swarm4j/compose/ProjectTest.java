@@ -80,8 +80,8 @@ class ProjectTest {
     "restart: on-failure, ON_FAILURE, 0",
     "restart: on-failure:3, ON_FAILURE, 3"
   })
-  void aServiceRestartsOnlyIfItSaysSo(String key, RestartCondition condition, int attempts)
-      throws IOException {
+  void serviceRestartsOnlyIfTheFileConfiguresARestart(
+      String key, RestartCondition condition, int attempts) throws IOException {
     RestartPolicy policy =
         read("services:\n web:\n  image: i\n  " + key).get("web").task().effectiveRestart();
 
@@ -196,7 +196,7 @@ class ProjectTest {
   }
 
   @Test
-  void pathsOfIncludedAndExtendedFilesStartAtThoseFiles() throws IOException {
+  void pathsInIncludedAndExtendedFilesAreRelativeToTheirOwnFile() throws IOException {
     write(
         "infra/db.yml",
         "services: {db: {image: db, volumes: [./init:/init, 'data:/data']}}\nvolumes: {data: }");
@@ -240,7 +240,7 @@ class ProjectTest {
   }
 
   @Test
-  void eachIncludedFileHasItsOwnVariablesBelowThoseOfTheProject() throws IOException {
+  void includedFileHasItsOwnVariablesWhichTheProjectsOverride() throws IOException {
     write("base.yml", "services: {base: {image: 'db:${VERSION}', environment: [OWNER, ZONE]}}");
     for (String name : List.of("a", "b")) {
       write(

@@ -52,7 +52,7 @@ class QuantitiesTest {
         "five",
         "99999999999999999999999999999999999999999999999999s"
       })
-  void otherTextsAreNoDurations(String text) {
+  void malformedDurationsAreRefused(String text) {
     assertThatThrownBy(() -> Quantities.duration(text))
         .hasMessage("is not a duration; write one such as 5s, 1m30s, 100ms or 1h");
   }
@@ -86,7 +86,7 @@ class QuantitiesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "M", "-1M", "1x", "1e3", "1  M", ".5g", "1,5g"})
-  void otherTextsAreNoSizes(String text) {
+  void malformedSizesAreRefused(String text) {
     assertThatThrownBy(() -> Quantities.bytes(text))
         .hasMessage("is not a size; write bytes, or a size such as 512k, 50M or 1gb");
   }
@@ -142,7 +142,7 @@ class QuantitiesTest {
   }
 
   @Test
-  void wordsMustBeClosed() {
+  void unclosedQuoteAndTrailingBackslashAreRefused() {
     assertThatThrownBy(() -> Words.split("a \"b"))
         .hasMessage("has a quote that is not closed; add the closing \"");
     assertThatThrownBy(() -> Words.split("a \\"))

@@ -30,7 +30,7 @@ class RuleReaderTest {
   }
 
   @Test
-  void whatIsMalformedIsReportedWhereItStands() {
+  void malformedPlacementRulesAreReportedWithTheirPosition() {
     assertThat(webFaults("deploy: {x-swarm4j: {near: [db by=zone], topology: [node.labels.zone]}}"))
         .containsExactly(
             "c.yml:1:56: services.web.deploy.x-swarm4j.near[0]: 'zone' is invalid; write node.id,"

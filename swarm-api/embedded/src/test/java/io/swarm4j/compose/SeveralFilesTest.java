@@ -102,7 +102,7 @@ class SeveralFilesTest {
   }
 
   @Test
-  void aFileOfVariablesWinsOverAllThatTheFileBelowSays() throws IOException {
+  void envFileOfALaterFileOverridesAllVariablesOfEarlierFiles() throws IOException {
     Files.writeString(folder.resolve("a.env"), "A=1\nB=1\nC=1\n");
     Files.writeString(folder.resolve("b.env"), "B=3\nC=3\nD=3\n");
     Stack stack =
@@ -116,7 +116,7 @@ class SeveralFilesTest {
   }
 
   @Test
-  void aFileReplacesOrTakesAwayWhatTheFileBelowSays() throws IOException {
+  void overrideAndResetTagsReplaceOrRemoveValuesOfEarlierFiles() throws IOException {
     Files.writeString(folder.resolve("a.env"), "A=1");
     Files.writeString(folder.resolve("b.env"), "B=1");
     String base =

@@ -119,7 +119,7 @@ class WhatDockerTakesTest {
   }
 
   @Test
-  void whatOtherProgramsWriteByDefaultIsNoWarning() {
+  void defaultsWrittenByOtherToolsCauseNoWarning() {
     String keys =
         "volumes: [{type: bind, source: /a, target: /b, bind: {create_host_path: false}}]";
 
@@ -155,7 +155,7 @@ class WhatDockerTakesTest {
   }
 
   @Test
-  void nobodyWaitsForWhatCanNotCome() {
+  void undefinedAndCyclicDependenciesAreDroppedWithAWarning() {
     String text =
         """
         services:
@@ -276,7 +276,7 @@ class WhatDockerTakesTest {
   }
 
   @Test
-  void whatStandsTwiceCountsOnce() {
+  void duplicateSecretAndConfigEntriesAreDroppedWithAWarning() {
     Stack stack =
         read(
             """
@@ -316,7 +316,7 @@ class WhatDockerTakesTest {
   }
 
   @Test
-  void whatAnEngineHasForATaskIsPassedOn() {
+  void oomScoreAdjAndNetworkDriverOptionsReachTheTaskSpec() {
     assertThat(container("oom_score_adj: -500").oomScoreAdj()).isEqualTo(-500);
     assertThat(web("networks: {default: {driver_opts: {mtu: 1400}}}").task().networks())
         .singleElement()

@@ -53,7 +53,7 @@ class YamlReaderTest {
   }
 
   @Test
-  void keysThatBeginWithXAreIgnoredWithWhatTheyHold() {
+  void extensionKeysAreIgnoredTogetherWithTheirValues() {
     assertThat(
             faults(
                 "x-a: ${broken\nservices: {web: {image: i, x-b: [], deploy: {x-c: $}, healthcheck:"
@@ -104,7 +104,7 @@ class YamlReaderTest {
   }
 
   @Test
-  void oneFileIsOneDocument() {
+  void fileWithASecondYamlDocumentIsRefused() {
     assertThat(faults("services: {web: {image: i}}\n---\nservices: {}\n"))
         .containsExactly(
             "c.yml:2:1: a second document begins here, but a compose file can have only one; remove the document, or move it to another file");
@@ -164,7 +164,7 @@ class YamlReaderTest {
   }
 
   @Test
-  void whatIsNotSupportedIsDroppedWithAWarning() {
+  void unsupportedKeysAreDroppedWithAWarning() {
     String text = "services: {web: {image: i, scale: 2, foo: 1}}";
     Stack stack = Yml.read(text);
 
@@ -200,7 +200,7 @@ class YamlReaderTest {
   }
 
   @Test
-  void whatAFileProducesIsBounded() {
+  void fileThatExpandsToTooMuchDataIsRefused() {
     String ports = "x: &p {image: i, expose: ['1-65535'], ports: ['1-65535']}\n";
     StringBuilder bomb = new StringBuilder("x-" + ports + "services:\n");
     for (int i = 0; i < 1000; i++) {
@@ -236,7 +236,7 @@ class YamlReaderTest {
   }
 
   @Test
-  void faultsAreThoseOfAnInvalidSpec() {
+  void fileErrorsAreThrownAsFaultsOfAnInvalidSpecException() {
     assertThatThrownBy(() -> Yml.read("services: {web: {}}"))
         .isInstanceOfSatisfying(
             InvalidSpecException.class,

@@ -28,7 +28,7 @@ class ArtifactVersionsTest {
   }
 
   @Test
-  void oneArtifactInTwoVersionsIsRefusedToo() throws IOException {
+  void twoVersionsOfTheSameArtifactAreRefused() throws IOException {
     URL[] path = {artifact("swarm-core", "1.0.0"), artifact("swarm-core", "1.1.0")};
 
     try (URLClassLoader loader = new URLClassLoader(path, null)) {

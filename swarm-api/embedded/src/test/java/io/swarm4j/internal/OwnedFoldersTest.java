@@ -28,7 +28,7 @@ class OwnedFoldersTest {
   }
 
   @Test
-  void sweepDeletesOnlyWhatNoProcessAndNoLaterStartNeeds() throws IOException {
+  void sweepDeletesOnlyFoldersThatNoProcessOrLaterStartNeeds() throws IOException {
     OwnedFolders.claim(folder("killed"), null, NO_PROCESS);
     OwnedFolders.claim(folder("gone"), place.resolve("no data"), NO_PROCESS);
     OwnedFolders.claim(folder("returns"), place, NO_PROCESS);

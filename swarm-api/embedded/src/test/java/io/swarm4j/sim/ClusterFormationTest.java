@@ -95,7 +95,7 @@ class ClusterFormationTest {
   }
 
   @Test
-  void aSwarmThatLosesItsFounderBeforeItIsCompleteIsGivenUpAndFoundedAnew() {
+  void formationStartsOverIfTheFounderLosesItsDiskBeforeItCompletes() {
     create(3);
     cluster.machines().forEach(members::start);
     assertThat(cluster.await(() -> phase("m1") == Phase.FORMING, ofMinutes(1))).isTrue();
@@ -154,7 +154,7 @@ class ClusterFormationTest {
   }
 
   @Test
-  void twoOfFiveThatLoseTheirDisksAtOnceComeBackAsNewNodes() {
+  void twoOfFiveMembersThatLoseTheirDisksRejoinAsNewNodes() {
     form(5);
     List<NodeId> before = cluster.machines().stream().map(cluster::node).toList();
 

@@ -31,7 +31,7 @@ class DefectsTest {
   }
 
   @Test
-  void theStoryThatShowsAMistakeIsShortAndTellsHowToSeeItAgain() {
+  void failureReportHasAShrunkStoryAndTheCommandToReproduceIt() {
     Scenario scenario = Scenarios.anything();
     Simulation simulation = new Simulation(Defect.STOPS_BEFORE_WITHDRAWAL.engine(), scenario);
     Simulation.Outcome outcome = simulation.run(1);

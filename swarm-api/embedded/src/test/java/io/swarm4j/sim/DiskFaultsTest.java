@@ -45,7 +45,7 @@ class DiskFaultsTest {
 
   @ParameterizedTest
   @MethodSource("faults")
-  void theOthersContinue(Function<String, InjectedFault> fault) {
+  void anotherManagerTakesOverWhenTheLeadersDiskFails(Function<String, InjectedFault> fault) {
     fault.apply(leader).begin(cluster);
     var unused = write("first");
     cluster.pass(ofSeconds(6));

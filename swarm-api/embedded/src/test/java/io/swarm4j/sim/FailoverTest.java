@@ -142,7 +142,7 @@ class FailoverTest {
 
   @ParameterizedTest
   @CsvSource({"5", "30", "600"})
-  void longerSettingsAreKeptToo(int seconds) {
+  void longerFailoverTimesAreAlsoMet(int seconds) {
     for (Loss loss : Loss.values()) {
       try (SimulatedCluster cluster = running(seconds, ofSeconds(seconds), FENCED)) {
         String lost = member(cluster, true);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 class ShrinkerTest {
 
   @Test
-  void whatIsNotNeededIsLeftOut() {
+  void shrinkingKeepsOnlyTheElementsThatTheFailureNeeds() {
     assertThat(Shrinker.shrink(64, kept -> kept.get(3) && kept.get(40) && kept.get(63)).stream())
         .containsExactly(3, 40, 63);
   }

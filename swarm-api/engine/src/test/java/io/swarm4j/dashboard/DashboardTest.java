@@ -114,7 +114,7 @@ class DashboardTest {
   }
 
   @Test
-  void aMoveIsToldWithBothNodesAndItsCause() {
+  void taskMoveIsShownWithBothNodesAndItsCause() {
     await("document.querySelectorAll('#nodes > li').length === 4");
     run("web", 4);
     swarm.nodes().drain("w1", Duration.ofSeconds(60));
@@ -178,7 +178,7 @@ class DashboardTest {
   }
 
   @Test
-  void whatUsersNamedIsTextAndNothingElse() {
+  void userSuppliedHtmlIsRenderedAsText() {
     swarm.services().create(ServiceSpec.of("broken", "fails"));
     await("document.querySelector('#nodes').textContent.includes('<img src=x onerror=alert(1)>')");
     await(
@@ -190,7 +190,7 @@ class DashboardTest {
   }
 
   @Test
-  void aTaskTellsItsStoryToTheKeyboard() {
+  void taskDialogShowsTheTimelineAndTakesTheKeyboardFocus() {
     run("web", 1);
     await("document.querySelectorAll('#nodes .tile').length === 1");
     browser.run("document.querySelector('#nodes .tile').focus(); document.activeElement.click()");
@@ -204,7 +204,7 @@ class DashboardTest {
   }
 
   @Test
-  void aTaskShowsWhatItWrites() {
+  void taskDialogShowsTheTasksOutput() {
     swarm.services().create(ServiceSpec.of("web", "talker"));
     await("document.querySelectorAll('#nodes .tile[data-tone=good]').length === 1");
     browser.run("document.querySelector('#nodes .tile').click()");
@@ -237,7 +237,7 @@ class DashboardTest {
   }
 
   @Test
-  void aTaskThatWaitsSaysWhy() {
+  void waitingTaskIsShownWithItsReason() {
     ServiceSpec spec = ServiceSpec.of("lost", "app");
     swarm
         .services()

@@ -133,7 +133,7 @@ class ApiVersionsTest {
   }
 
   @Test
-  void networkTellsItsAddressesInUse() {
+  void networkReportsItsAddressUsageFromApiVersion152() {
     fixture.post(
         "/networks/create",
         "{\"Name\":\"net\",\"IPAM\":{\"Config\":[{\"Subnet\":\"10.77.0.0/24\"}]}}");

@@ -113,7 +113,7 @@ class CallersTest {
   }
 
   @Test
-  void aRoleThatIsTooSmallIsToldWhichOneIsNeeded() {
+  void errorForAnInsufficientRoleNamesTheRequiredRole() {
     Answer answer =
         fixture.send(
             fixture.token("ci", "acme", ScopeRole.READ), "DELETE", "/v1.47/services/web", "");
@@ -176,7 +176,7 @@ class CallersTest {
   }
 
   @Test
-  void soDoesASmallerRole() throws IOException {
+  void reducingACallersRoleEndsItsCommandStream() throws IOException {
     InputStream command = streamsOfAnn().get(3);
 
     fixture.tokens.put(ann, new Caller("ann", "acme", ScopeRole.READ));
@@ -279,7 +279,7 @@ class CallersTest {
   }
 
   @Test
-  void theApiNeedsTheWholeSwarm() {
+  void engineApiRefusesASwarmConfinedToAScope() {
     assertThatThrownBy(() -> EngineApi.of(fixture.acme, "m1"))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining("the whole swarm");

@@ -152,7 +152,7 @@ class ClientCertificatesTest {
   }
 
   @Test
-  void itDoesNotHoldForALaterScopeOfTheSameName() throws IOException {
+  void certificateIsInvalidForARecreatedScopeOfTheSameName() throws IOException {
     swarm.scopes().create("again", ScopeQuota.NONE);
     Path files = issue("ann", "again", ScopeRole.ADMINISTER, DAY);
 
@@ -173,7 +173,7 @@ class ClientCertificatesTest {
   }
 
   @Test
-  void itIsNoCertificateOfANodeOrOfAServer() throws Exception {
+  void clientCertificateCannotBeUsedAsANodeOrServerCertificate() throws Exception {
     Issued issued = certificates.issue(new Caller("admin", "", ScopeRole.ADMINISTER), DAY);
     List<X509Certificate> chain = Certificates.parse(issued.certificate() + issued.authority());
     Trust ofNodes = new Trust(Certificates.parse(nodes.get(0).rootCertificate()));
@@ -220,7 +220,7 @@ class ClientCertificatesTest {
   }
 
   @Test
-  void mistakesAreRefused() throws IOException {
+  void invalidIssueAndRevokeRequestsAreRefused() throws IOException {
     Swarm tenant = swarm.scopes().create("wrong", ScopeQuota.NONE);
     Caller ann = new Caller("ann", "wrong", ScopeRole.READ);
     Path taken = issue("ann", "wrong", ScopeRole.READ, DAY);

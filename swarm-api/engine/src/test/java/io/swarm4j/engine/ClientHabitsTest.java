@@ -70,7 +70,7 @@ class ClientHabitsTest {
 
   @Test
   @Feature("E01")
-  void anUpdateMaySayThatItRollsNothingBack() {
+  void updateAcceptsRollbackNone() {
     fixture.post("/services/create", ApiFixture.service("web", 0, "", ""));
     long version = fixture.get("/services/web").json().at("/Version/Index").asLong();
     var answer =
@@ -96,7 +96,7 @@ class ClientHabitsTest {
 
   @Test
   @Feature("E01")
-  void networksOfTheTasksComeBeforeThoseOfTheService() throws IOException {
+  void taskTemplateNetworksTakePrecedenceOverServiceNetworks() throws IOException {
     for (String network : new String[] {"old", "new"}) {
       fixture.post("/networks/create", "{\"Name\":\"" + network + "\",\"Driver\":\"overlay\"}");
     }
@@ -177,7 +177,7 @@ class ClientHabitsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"containers/json", "images/json", "networks", "plugins", "system/df", "volumes"})
-  void withoutAnEngineEveryListIsThere(String list) {
+  void everyListEndpointRespondsWithoutAnEngine(String list) {
     assertThat(fixture.get("/" + list).status()).isEqualTo(200);
   }
 
@@ -193,7 +193,7 @@ class ClientHabitsTest {
 
   @Test
   @Feature("E01")
-  void whatIsEmptyComesBackOnlyIfItWasSent() throws IOException {
+  void emptyFieldsAreReturnedOnlyIfTheClientSentThem() throws IOException {
     ObjectNode spec = (ObjectNode) ApiFixture.MAPPER.readTree(ApiFixture.service("web", 0, "", ""));
     ObjectNode task = spec.withObject("/TaskTemplate");
     task.remove("Resources");
@@ -239,7 +239,7 @@ class ClientHabitsTest {
 
   @Test
   @Feature("E01")
-  void aContainerTellsThePortsThatItPublishesOnItsNode() throws IOException {
+  void containerDetailsListThePortsPublishedOnItsNode() throws IOException {
     fixture
         .swarm
         .services()
@@ -267,7 +267,7 @@ class ClientHabitsTest {
 
   @Test
   @Feature("E01")
-  void aListOfTasksTellsWhatEachIsByNow() {
+  void taskListReflectsTheCurrentTasksAfterAnUpdate() {
     fixture.swarm.services().create(ServiceSpec.of("web", "app").withReplicas(2));
     fixture.swarm.services().awaitConverged("web", Duration.ofSeconds(60));
     assertThat(listedTasks()).isEqualTo(2);
@@ -325,7 +325,7 @@ class ClientHabitsTest {
 
   @Test
   @Feature("E01")
-  void whatAClientSentIsWhatItFinds() throws IOException {
+  void inspectedSpecEqualsTheSpecThatTheClientSent() throws IOException {
     String env = "[\"Z=1\",\"NO_SUCH\",\"A=\",\"B=a=b\"]";
     fixture.post("/services/create", ApiFixture.service("web", 0, ",\"Env\":" + env, ""));
     JsonNode service = fixture.get("/services/web").json();
@@ -366,7 +366,7 @@ class ClientHabitsTest {
 
   @Test
   @Feature("E01")
-  void nodesTellTheirArchitectureAsDockerDoesAndMatchUnderEitherName() throws IOException {
+  void nodesReportDockersArchitectureNameAndConstraintsMatchEitherName() throws IOException {
     String machine =
         fixture.get("/nodes/m1").json().at("/Description/Platform/Architecture").asText();
     assertThat(machine).isIn("x86_64", "aarch64");
@@ -384,7 +384,7 @@ class ClientHabitsTest {
   }
 
   @Test
-  void aTaskCanBeDisconnectedOnceItIsToldToEnd() {
+  void taskCanBeDisconnectedOnlyOnceItIsBeingShutDown() {
     Duration limit = Duration.ofSeconds(60);
     fixture.post("/networks/create", "{\"Name\":\"back\",\"Driver\":\"overlay\"}");
     fixture

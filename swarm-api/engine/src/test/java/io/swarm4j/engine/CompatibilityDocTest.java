@@ -143,7 +143,7 @@ class CompatibilityDocTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"ServiceSpec", "NetworkCreate", "InitRequest", "NodeSpec", "SwarmSpec"})
-  void whatIsRefusedHasItsReasonBesideIt(String section) throws IOException {
+  void everyRefusedRowStatesAReason(String section) throws IOException {
     assertThat(rows(section))
         .filteredOn(row -> row.verdict().startsWith("refused"))
         .allSatisfy(row -> assertThat(row.verdict()).matches("refused(:| where) .{10,}"));

@@ -200,7 +200,7 @@ class ContainersCliTest {
   @ParameterizedTest
   @MethodSource("clis")
   @Feature({"F03"})
-  void oneThatIsAskedToStopEndsInGoodOrder(Path program) {
+  void dockerStopEndsTheTaskInTheStateComplete(Path program) {
     DockerCli docker = docker(program);
     docker.run("stop", "-t", "60", docker.run("ps", "-q").ok()).ok();
     awaitOne("complete");

@@ -230,7 +230,7 @@ class DockerCliTest {
   @ParameterizedTest
   @MethodSource("clis")
   @Feature({"B09", "B10"})
-  void aWorkerRefusesWhatManagersDoInStrictModeOnly(Path program) {
+  void workerRefusesManagerCommandsOnlyInStrictMode(Path program) {
     try (EngineApi strict = fixture.serve("w1", builder -> builder.strict(true));
         EngineApi helpful = fixture.serve("w1", builder -> builder)) {
       DockerCli docker = docker(program);

@@ -109,7 +109,7 @@ class DockerJavaTest {
 
   @Test
   @Feature({"R01"})
-  void aSpecComesBackAsItWasSent() {
+  void inspectedSpecEqualsTheSpecThatWasSent() {
     String network = docker.createNetworkCmd().withName("own").withDriver("overlay").exec().getId();
     ServiceSpec spec =
         talker(1)

@@ -77,7 +77,7 @@ class EventsTest {
 
   @Test
   @Feature("Q03")
-  void servicesTellOfTheirLife() throws IOException {
+  void servicesEmitCreateUpdateAndRemoveEvents() throws IOException {
     BufferedReader events = listen("{\"type\":{\"service\":true}}");
     fixture.swarm.services().create(ServiceSpec.of("web", "app").withReplicas(0));
     JsonNode created = next(events);
@@ -105,7 +105,7 @@ class EventsTest {
   }
 
   @Test
-  void filtersKeepOthersAway() throws IOException {
+  void nodeFilterExcludesOtherEvents() throws IOException {
     BufferedReader events = listen("{\"node\":[\"w1\"]}");
     fixture.swarm.services().create(ServiceSpec.of("web", "app").withReplicas(0));
     fixture.swarm.nodes().availability("m1", Availability.PAUSE);
@@ -116,7 +116,7 @@ class EventsTest {
   }
 
   @Test
-  void thePastIsToldOnRequest() {
+  void pastEventsAreReplayedForSinceAndUntil() {
     fixture.swarm.services().create(ServiceSpec.of("web", "app").withReplicas(0));
     String text = "";
     while (!text.contains("web")) { // Poll, because events lag behind the store.
@@ -167,7 +167,7 @@ class EventsTest {
   }
 
   @Test
-  void aThousandListenersAllHear() throws IOException {
+  void eachOfAThousandListenersReceivesTheEvent() throws IOException {
     List<BufferedReader> all = new ArrayList<>();
     for (int i = 0; i < 1000; i++) {
       all.add(listen("{\"type\":{\"service\":true}}"));

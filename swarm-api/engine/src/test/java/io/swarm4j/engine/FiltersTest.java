@@ -73,7 +73,7 @@ class FiltersTest {
 
   @Test
   @Feature("R03")
-  void theLastContainersFirst() {
+  void limitReturnsTheNewestContainers() {
     assertThat(containers("", "")).hasSize(TASKS + 1);
     assertThat(containers("?limit=1", "")).containsExactly(late());
     assertThat(containers("?limit=4", "")).hasSize(4);
@@ -81,7 +81,7 @@ class FiltersTest {
 
   @Test
   @Feature("R03")
-  void byAgeAndByVolume() {
+  void containersAreFilteredByAgeAndByVolume() {
     String late = late();
     assertThat(containers("", ",\"before\":[\"" + late + "\"]")).hasSize(TASKS);
     assertThat(containers("", ",\"since\":[\"" + late + "\"]")).isEmpty();
@@ -130,7 +130,7 @@ class FiltersTest {
 
   @Test
   @Feature("R01")
-  void networksThatNobodyUsesGoUnlessTheyAreKept() {
+  void danglingFilterAndPruneFiltersSelectUnusedNetworks() {
     assertThat(list("/networks", "{\"dangling\":[\"true\"]}", n -> n.get("Name")))
         .contains("free", "kept")
         .doesNotContain("used");

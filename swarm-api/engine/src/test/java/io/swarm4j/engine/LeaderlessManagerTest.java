@@ -103,7 +103,7 @@ class LeaderlessManagerTest {
   }
 
   @Test
-  void aFollowerTellsWhatIsWrongWithItsSwarm() {
+  void infoOfAFollowerReportsTheMissingLeader() {
     Requests requests = serve(EngineApi.of(NodeSeat.of(second)));
     assertThat(requests.get("/info").json().at("/Swarm/Error").asText()).isEmpty();
 
@@ -128,7 +128,7 @@ class LeaderlessManagerTest {
   }
 
   @Test
-  void aContainerOfAnotherNodeIsOutOfReachButNotGone() {
+  void containerOfAnotherNodeGets503InsteadOf404WithoutALeader() {
     Requests requests = serve(EngineApi.of(NodeSeat.of(second)));
     JsonNode container =
         requests.get("/containers/json?filters=%7B%22scope%22:%5B%22swarm%22%5D%7D").json().get(0);

@@ -63,7 +63,7 @@ class MonitorApiTest {
   }
 
   @Test
-  void aNodeSaysWhatKeepsItFromBeingReady() {
+  void readinessEndpointStatesWhyTheNodeIsNotReady() {
     SwarmNode manager = node("m1");
     Requests ofManager = watch(manager);
     assertThat(text(ofManager.get("/readyz"))).isEqualTo("503 this node is in no swarm");
@@ -84,7 +84,7 @@ class MonitorApiTest {
   }
 
   @Test
-  void nothingThatChangesTheSwarmOrTellsItsSecretsIsServed() {
+  void monitorPortServesNoEndpointThatWritesOrRevealsSecrets() {
     SwarmNode manager = node("m1");
     manager.init();
     Requests requests = watch(manager);

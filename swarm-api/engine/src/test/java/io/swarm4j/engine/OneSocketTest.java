@@ -305,7 +305,7 @@ class OneSocketTest {
   }
 
   @Test
-  void anEngineThatIsGoneLeavesTheSwarmInReach() {
+  void swarmCommandsWorkWhileTheEngineIsUnreachable() {
     DockerCli cli = cli(DockerCli.installed().get(0)).at(broken.hosts().get(0));
     assertThat(cli.run("node", "ls", "--format", "{{.Hostname}}").lines()).contains("m1", "w1");
     assertThat(cli.run("info").out()).contains("Swarm: active");

@@ -99,7 +99,7 @@ class OwnSubnetsTest {
   }
 
   @Test
-  void anInternalNetworkIsMadeWithAWarningThatItIsolatesNobodyHere() {
+  void internalNetworkWarnsThatTheUserSpaceDataPlaneCannotIsolateIt() {
     String file = "services: {web: {image: wait}}\nnetworks: {default: {internal: true}}";
     Stack stack = ComposeFile.read("stack.yml", file, ComposeOptions.of("vault"));
 

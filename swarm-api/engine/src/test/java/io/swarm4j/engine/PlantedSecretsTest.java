@@ -163,7 +163,7 @@ class PlantedSecretsTest {
   }
 
   @Test
-  void noneComesOutInTheLifeOfASwarm() throws Exception {
+  void noSecretLeaksIntoLogsEventsHistoryOrErrors() throws Exception {
     ServiceSpec first = planted(template("web"));
     ServiceSpec second = planted(template("web"));
     ServiceSpec job = planted(job());

@@ -232,7 +232,7 @@ class ReferenceErrorsTest {
   }
 
   @Test
-  void whatAServiceRefersToAndIsNotThere() {
+  void serviceThatRefersToAMissingNetworkOrSecretGets400() {
     refused(
         create("n", "", ",\"Networks\":[{\"Target\":\"nowhere\"}]"),
         400,
@@ -257,7 +257,7 @@ class ReferenceErrorsTest {
   }
 
   @Test
-  void whatIsNotThere() {
+  void unknownObjectsAndPathsGet404() {
     for (String kind : new String[] {"service", "task", "node", "secret", "config", "network"}) {
       refused(fixture.get("/v1.41/" + kind + "s/nosuch"), 404, kind + " nosuch not found");
     }
@@ -267,7 +267,7 @@ class ReferenceErrorsTest {
 
   @Test
   @Feature("B01")
-  void whatOnlyAnEngineDoesIsRefusedWithWhatToDoInstead() {
+  void engineOnlyRequestsGet501WithAnAlternative() {
     refused(
         fixture.post("/containers/create?name=x", "{\"Image\":\"app\"}"),
         501,

@@ -72,7 +72,7 @@ class ServiceJsonTest {
       """;
 
   @Test
-  void labelsHoldAReleaseAndTheStatusSaysSo() throws Exception {
+  void canaryLabelsHoldAReleaseAndTheStatusReportsItAsPaused() throws Exception {
     String spec =
         """
         {"Name":"web","TaskTemplate":{"ContainerSpec":{"Image":"app:latest","Env":["V=1"]}},
@@ -97,7 +97,7 @@ class ServiceJsonTest {
   }
 
   @Test
-  void allThatIsWrongWithAServiceIsToldAtOnce() throws Exception {
+  void allErrorsOfAServiceSpecAreReportedTogether() throws Exception {
     var refused =
         fixture.post(
             "/v1.51/services/create",
@@ -129,7 +129,7 @@ class ServiceJsonTest {
 
   @Test
   @Feature({"E02", "E05", "E16", "E18", "J09", "M23"})
-  void everyFieldComesBack() throws Exception {
+  void everySpecFieldSurvivesCreateAndInspect() throws Exception {
     var created = fixture.post("/v1.51/services/create", EVERYTHING);
     assertThat(created.json().get("Warnings"))
         .as("no field is ignored; the spec only combines start-first with a local volume")
@@ -143,7 +143,7 @@ class ServiceJsonTest {
 
   @Test
   @Feature({"E19", "J25"})
-  void sendingBackWhatWasReadChangesNothing() {
+  void updateWithTheInspectedSpecChangesNothing() {
     fixture.post("/services/create", EVERYTHING);
     var before = fixture.swarm.services().get("all");
     JsonNode read = fixture.get("/services/all?insertDefaults=false").json();
@@ -165,7 +165,7 @@ class ServiceJsonTest {
   }
 
   @Test
-  void whatTheApiCanNotSaySurvivesItsUpdates() {
+  void settingsThatTheEngineApiCannotExpressSurviveAnUpdateThroughIt() {
     HealthCheck probe = new HealthCheck(new HealthCheck.Probe.Tcp(80), null, null, 0, null, null);
     ServiceSpec spec = ServiceSpec.of("web", "app");
     ServiceSpec rich =
@@ -196,7 +196,7 @@ class ServiceJsonTest {
   }
 
   @Test
-  void whatEveryEngineTakesIsTakenAsItIsMeant() throws Exception {
+  void lenientSpellingsAndTheHostNetworkAreAcceptedAsByDocker() throws Exception {
     String times = "{\"Interval\":9000000000,\"Retries\":5}";
     var answer =
         fixture.post(

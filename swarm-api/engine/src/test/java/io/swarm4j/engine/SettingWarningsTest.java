@@ -65,7 +65,7 @@ class SettingWarningsTest {
     "UpdateConfig, start-first, data, true, false",
     "UpdateConfig, start-first, data-{{.Task.ID}}, false, false"
   })
-  void twoWritersOfOneVolume(
+  void warnsIfTwoTasksCouldWriteToTheSameVolume(
       String policy, String order, String volume, boolean readOnly, boolean warns) {
     try (Swarm swarm = start("");
         EngineApi api = EngineApi.of(swarm, "m1").openTcp(TenantFixture.ANY_PORT).start()) {

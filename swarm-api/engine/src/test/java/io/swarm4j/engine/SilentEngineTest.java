@@ -83,7 +83,7 @@ class SilentEngineTest {
   }
 
   @Test
-  void eventsOfTheSwarmDoNotLandInsideThoseOfTheEngine() throws Exception {
+  void swarmEventsAreNotInsertedIntoAPartialEngineEvent() throws Exception {
     CompletableFuture<Sink> stream = new CompletableFuture<>();
     start(
         request ->
@@ -136,7 +136,7 @@ class SilentEngineTest {
   }
 
   @Test
-  void whatTheEngineRefusesToPruneLeavesTheNetworksOfTheSwarm() {
+  void swarmNetworksAreKeptIfTheEngineRefusesThePrune() {
     start(request -> CompletableFuture.completedFuture(refusal()));
     fixture.swarm.networks().create(NetworkSpec.overlay("ours"));
     assertThat(fixture.post("/networks/prune", "").status()).isEqualTo(400);
@@ -144,7 +144,7 @@ class SilentEngineTest {
   }
 
   @Test
-  void theVersionIsNotToldBeforeTheEngineWasAsked() throws Exception {
+  void newestVersionIsNotReturnedBeforeTheEngineHasAnswered() throws Exception {
     CompletableFuture<Response> told = new CompletableFuture<>();
     startEngine(request -> told);
     try (LocalEngine asked =
@@ -159,7 +159,7 @@ class SilentEngineTest {
   }
 
   @Test
-  void aVersionThatTheEngineDoesNotKnowIsRefusedToWhoAsksForIt() {
+  void apiVersionNewerThanTheEnginesIsRefusedExceptOnSwarmRoutes() {
     start(request -> CompletableFuture.completedFuture(version()));
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (fixture.get("/v1.44/_ping").status() == 200 && System.nanoTime() < end) {
@@ -176,7 +176,7 @@ class SilentEngineTest {
   }
 
   @Test
-  void theEngineIsAskedInAVersionThatItKnowsWhateverAClientWasToldBefore() {
+  void proxiedRequestIsDowngradedToTheEnginesApiVersion() {
     start(
         request ->
             CompletableFuture.completedFuture(
@@ -215,7 +215,7 @@ class SilentEngineTest {
   }
 
   @Test
-  void anEngineThatSaysNothingKeepsNobodyWaitingForItsVersion() throws Exception {
+  void versionFallsBackToTheNewestIfTheEngineDoesNotAnswer() throws Exception {
     startEngine(request -> new CompletableFuture<>());
     try (LocalEngine asked =
         new LocalEngine("asked", new RealTime(), address(), Duration.ofMillis(100))) {
@@ -225,7 +225,7 @@ class SilentEngineTest {
   }
 
   @Test
-  void anEngineThatSaysNothingIsAskedForItsVersionOnce() {
+  void unresponsiveEngineIsAskedForItsVersionAtMostOnce() {
     AtomicInteger asked = new AtomicInteger();
     start(
         request -> {

@@ -67,7 +67,7 @@ class StatsTest {
   }
 
   @Test
-  void whatCannotBeMeasuredIsRefusedWithTheReason() {
+  void statsFailForBadOptionsUnknownContainersAndHaltedNodes() {
     assertThat(fixture.get(path + "?one-shot=1").status()).isEqualTo(400);
     assertThat(fixture.get("/containers/none/stats").status()).isEqualTo(404);
 

@@ -126,7 +126,7 @@ class SwarmCliTest {
 
   @Test
   @Feature({"C01", "C02", "C07", "C09", "C10", "C11", "C12", "C13", "C14", "C15", "C19", "D13"})
-  void aNodeComesGoesAndComesBack() {
+  void nodeCanJoinLeaveAndRejoin() {
     Machine manager = new Machine("m1");
     Machine worker = new Machine("w1");
     assertThat(manager.info("LocalNodeState")).isEqualTo("inactive");
@@ -219,7 +219,7 @@ class SwarmCliTest {
   }
 
   @Test
-  void aLockedManagerGoesOnWithTheUnlockKeyOnly() {
+  void lockedManagerResumesOnlyWithTheUnlockKey() {
     Machine manager = new Machine("m1");
     String said = manager.docker("swarm", "init", "--autolock").ok();
     String key = manager.docker("swarm", "unlock-key", "-q").ok();

@@ -86,7 +86,7 @@ class SwarmEntryTest {
   }
 
   @Test
-  void aForcedInitThatNeedsARecoverySaysHowToBeginOne() {
+  void forcedInitThatNeedsARecoverySuggestsForceNewCluster() {
     SwarmNode node = node("m1");
     Requests requests = serve(node);
     node.init();
@@ -152,7 +152,7 @@ class SwarmEntryTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0.0.0.0", "0.0.0.0:2377"})
-  void theDefaultOfAClientLeavesTheNodeWhereItWasToldToListen(String listen) {
+  void clientsDefaultListenAddressDoesNotOverrideTheNodesOwn(String listen) {
     SwarmNode node = node("m1");
     var begun = serve(node).post("/swarm/init", "{\"ListenAddr\":\"" + listen + "\"}");
     assertThat(begun.status()).as(begun.message()).isEqualTo(200);
@@ -176,7 +176,7 @@ class SwarmEntryTest {
   }
 
   @Test
-  void aNodeInNoSwarmHasNothing() {
+  void nodeOutsideASwarmListsNoContainersOrImages() {
     Requests requests = serve(node("m1"));
     assertThat(requests.get("/containers/json?all=1").json()).isEmpty();
     assertThat(requests.get("/images/json").json()).isEmpty();
@@ -204,7 +204,7 @@ class SwarmEntryTest {
   }
 
   @Test
-  void whatHappensInASwarmThatBeginsLaterCanBeAskedFor() {
+  void eventsAreAvailableInASwarmInitializedAfterTheApiStarted() {
     SwarmNode node = node("m1");
     Requests requests = serve(node);
     String id = requests.post("/swarm/init", "{}").json().asText();

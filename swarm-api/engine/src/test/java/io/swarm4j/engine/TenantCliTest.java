@@ -95,7 +95,7 @@ class TenantCliTest {
 
   @ParameterizedTest
   @MethodSource("clis")
-  void eachHasItsOwnStackOfTheSameName(Path program) throws IOException {
+  void tenantsHaveSeparateStacksOfTheSameName(Path program) throws IOException {
     DockerCli.requireInstalled();
     Tenant ann = withCertificate(program);
     Tenant bob = withToken(program);

@@ -100,7 +100,7 @@ class TenantRegistriesTest {
   }
 
   @Test
-  void withoutALoginOnlyThoseOfTheTenantsOwnServicesAreTried() {
+  void requestWithoutALoginUsesOnlyLoginsOfTheTenantsOwnServices() {
     ServiceSpec spec =
         ServiceSpec.of("web", IMAGE)
             .withReplicas(0)

@@ -315,7 +315,7 @@ class TenantWalkTest {
 
   @ParameterizedTest
   @EnumSource(ScopeRole.class)
-  void whatOthersHaveDoesNotExist(ScopeRole role) {
+  void objectsOfOtherScopesAreIndistinguishableFromMissingOnes(ScopeRole role) {
     String token = fixture.token("ann", "acme", role);
     for (Route route : routes()) {
       Answer usual = route.call(token, NOTHING);
@@ -381,7 +381,7 @@ class TenantWalkTest {
   }
 
   @Test
-  void aSpecCannotReferToWhatOthersHave() {
+  void specCannotReferToObjectsOfOtherScopes() {
     String token = fixture.token("ann", "acme", ScopeRole.DEPLOY);
     String file = "\"File\":{\"Name\":\"x\",\"UID\":\"0\",\"GID\":\"0\",\"Mode\":292}";
     List<String> templates =
@@ -420,7 +420,7 @@ class TenantWalkTest {
   }
 
   @Test
-  void ofNodesATenantLearnsTheStateOfThoseWithItsTasks() {
+  void tenantSeesOnlyTheIdAndStateOfNodesThatRunItsTasks() {
     Answer nodes = fixture.get(fixture.token("ann", "acme", ScopeRole.ADMINISTER), "/nodes");
 
     assertThat(nodes.json().toString())

@@ -99,7 +99,7 @@ class WorkerContainersTest {
   }
 
   @Test
-  void itsTasksAreListedAndInspected() {
+  void workerListsAndInspectsItsOwnTasks() {
     JsonNode only = containers().get(0);
 
     assertThat(containers()).hasSize(1);
@@ -112,7 +112,7 @@ class WorkerContainersTest {
   }
 
   @Test
-  void itsTasksCanBeReadAndStoppedWhileNoManagerIsInReach() throws Exception {
+  void workerServesLogsAndStopsTasksWhileNoManagerIsReachable() throws Exception {
     String id = containers().at("/0/Id").asText();
     manager.close();
 
@@ -149,7 +149,7 @@ class WorkerContainersTest {
   }
 
   @Test
-  void whatConcernsTheSwarmIsRefused() {
+  void workerRefusesSwarmWideRequestsWith503() {
     for (String path :
         new String[] {
           "/services", "/nodes", "/containers/json?filters=%7B%22node%22%3A%5B%22m1%22%5D%7D"
@@ -163,7 +163,7 @@ class WorkerContainersTest {
   }
 
   @Test
-  void itTellsWhereManagersAre() {
+  void infoOfAWorkerListsTheManagersAddresses() {
     JsonNode swarm = requests.get("/info").json().at("/Swarm");
 
     assertThat(swarm.at("/RemoteManagers/0/Addr").asText()).isEqualTo(manager.address());

@@ -24,7 +24,7 @@ class JsonCodecTest {
   }
 
   @Test
-  void bothJacksonsReadWhatEitherWrote() throws Exception {
+  void bothJacksonVersionsReadEachOthersOutput() throws Exception {
     Release release =
         new Release(
             ServiceSpec.of("web", "web:1").withReplicas(3),

@@ -88,7 +88,7 @@ class JsonTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mappers")
-  void allThatASwarmTellsIsReadBackEqual(String name, Mapper mapper) throws Exception {
+  void eventsResultsAndObjectsSurviveAJsonRoundTrip(String name, Mapper mapper) throws Exception {
     List<Object> told = Collections.synchronizedList(new ArrayList<>());
     try (SimulatedSwarm sim = SimulatedSwarm.builder().workers(2).start();
         AutoCloseable watch = sim.swarm().watch((SwarmEvent event) -> told.add(event))) {
@@ -152,7 +152,7 @@ class JsonTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mappers")
-  void anEventTellsOfASecretButNotItsContent(String name, Mapper mapper) throws Exception {
+  void eventJsonContainsASecretsNameButNotItsContent(String name, Mapper mapper) throws Exception {
     SecretSpec spec = SecretSpec.of("key", "open sesame");
     Secret secret = new Secret(new SecretId(1, 1), Meta.NEW, spec, 1);
 
@@ -187,7 +187,7 @@ class JsonTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mappers")
-  void whatIsNotSaidHasItsDefault(String name, Mapper mapper) throws Exception {
+  void omittedFieldsGetTheirDefaults(String name, Mapper mapper) throws Exception {
     String json = "{\"name\":\"web\",\"task\":{\"container\":{\"image\":\"web:1\"}}}";
 
     assertThat(mapper.read(json, ServiceSpec.class)).isEqualTo(ServiceSpec.of("web", "web:1"));
@@ -204,7 +204,7 @@ class JsonTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("mappers")
-  void errorsNameFieldValueAndWhatIsAccepted(String name, Mapper mapper) {
+  void errorsNameTheFieldItsValueAndTheAcceptedValues(String name, Mapper mapper) {
     assertRefused(
         mapper,
         "\"replicas\":3",

@@ -150,7 +150,7 @@ class ApplicationInTestTest {
   static final class Apart extends SpringTest {}
 
   @Test
-  void classesShareASwarmAndItsSpringContextOnlyIfTheySaySo() {
+  void classesShareASwarmAndItsSpringContextOnlyIfTheyOptIn() {
     assertThat(run(First.class, Apart.class, Second.class)).isEmpty();
 
     assertThat(CONNECTIONS)

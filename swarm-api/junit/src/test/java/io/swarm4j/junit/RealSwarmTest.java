@@ -151,7 +151,7 @@ class RealSwarmTest {
   }
 
   @Test
-  void oneSwarmServesAClassIsHealedBetweenTestsAndLeavesNothing() {
+  void sharedSwarmIsHealedBetweenTestsAndClosedAfterTheClass() {
     Shared.SEEN.clear();
 
     assertThat(run(Shared.class)).isEmpty();

@@ -142,7 +142,7 @@ class ClosedNodeTest {
   }
 
   @Test
-  void aNodeThatIsStartedAgainCountsOnlyItsPresentTasks() {
+  void restartedNodeRunsNoLeftoverTasksFromEarlierRuns() {
     for (int life = 0; life < 3; life++) {
       try (SwarmNode node = start("a")) {
         if (life == 0) {

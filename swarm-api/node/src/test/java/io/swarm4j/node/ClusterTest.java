@@ -147,7 +147,7 @@ class ClusterTest {
   }
 
   @Test
-  void membersWithAnotherSecretOrListOrDirectoryFormNothingAndSayWhatMendsIt() {
+  void mismatchedSecretListOrDirectoryBlocksMembershipAndIsExplained() {
     SwarmNode first = cluster.start(0);
     SwarmNode second = cluster.start(1);
     String third = cluster.addresses.get(2);

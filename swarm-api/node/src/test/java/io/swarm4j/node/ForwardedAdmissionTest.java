@@ -37,7 +37,7 @@ class ForwardedAdmissionTest {
   }
 
   @Test
-  void aWriteThroughAFollowerPassesItsLinksAndThoseOfTheLeader() {
+  void writeThroughAFollowerPassesTheHooksOfFollowerAndLeader() {
     try (TestNodes nodes = new TestNodes(root)) {
       Admission restricted = Admission.restricted().onAnyRuntime();
       SwarmNode first =

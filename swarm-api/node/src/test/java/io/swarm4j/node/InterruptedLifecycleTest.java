@@ -229,7 +229,7 @@ class InterruptedLifecycleTest {
   }
 
   @Test
-  void membersThatAreClosedWhileTheyTakeOverFromTheLeaderSayThatTheyAreClosed() throws IOException {
+  void membersClosedDuringAFailoverReleaseResourcesAndReportBeingClosed() throws IOException {
     try (TestCluster cluster = new TestCluster(root, 3)) {
       Workers workers = Workers.builder().singleton("billing", Lease::awaitEnd).build();
       List<SwarmNode> members =

@@ -140,7 +140,7 @@ class ManagersTest {
   }
 
   @Test
-  void whatOneManagerHasConfirmedTheOthersShowAtOnce() {
+  void writeConfirmedByOneManagerIsImmediatelyVisibleOnAnother() {
     SwarmNode first = nodes.manager();
     SwarmNode second = nodes.manager(first, "x2");
     first.swarm().services().create(TestNodes.idle("ledger", 0));
@@ -200,7 +200,7 @@ class ManagersTest {
   }
 
   @Test
-  void aManagerThatDoesNotLeadIsHeardWhileOthersWriteWithoutPause() throws Exception {
+  void followersWritesSucceedWhileTheLeaderWritesContinuously() throws Exception {
     SwarmNode first = nodes.manager();
     SwarmNode second = nodes.manager(first, "x2");
     first.swarm().services().create(TestNodes.idle("busy", 0));

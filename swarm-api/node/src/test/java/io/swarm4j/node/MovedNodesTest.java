@@ -73,7 +73,7 @@ class MovedNodesTest {
   }
 
   @Test
-  void oneOfThreeManagersMovesAndThenAllAtOnce() {
+  void managersCanChangeTheirAddressesSinglyAndAllAtOnce() {
     SwarmNode first = nodes.manager();
     SwarmNode second = nodes.manager(first, "x2");
     nodes.manager(first, "x3").close();

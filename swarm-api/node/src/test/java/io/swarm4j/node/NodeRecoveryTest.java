@@ -83,7 +83,7 @@ class NodeRecoveryTest {
   }
 
   @Test
-  void aSurvivorGoesOnAloneAndFencesTheOthers() throws Exception {
+  void forceNewClusterLetsASurvivorRunAloneAndRefusesTheOtherManagers() throws Exception {
     SwarmNode first = nodes.manager();
     SwarmNode second = nodes.manager(first, "x2");
     SwarmNode third = nodes.manager(first, "x3");

@@ -31,7 +31,7 @@ class RestartedDataPlaneTest {
   }
 
   @Test
-  void theFirstStateThatItSeesIsTheLastOneAndNoneOfThoseBefore() {
+  void restartedDataPlaneSeesTheLatestStateFirst() {
     try (SwarmNode node = start(new FirstSight())) {
       node.init();
       for (String name : List.of("web", "later")) {

@@ -159,7 +159,7 @@ class SwarmNodeTest {
   }
 
   @Test
-  void anOutsiderIsToldHowToComeIn() {
+  void errorOnANodeOutsideASwarmSuggestsSwarmInit() {
     SwarmNode outsider = nodes.start("alone");
 
     assertThat(outsider.isMember()).isFalse();
@@ -300,7 +300,7 @@ class SwarmNodeTest {
   }
 
   @Test
-  void aManagerOutOfReachIsPassedOver() {
+  void joinSkipsAnUnreachableManager() {
     SwarmNode manager = nodes.manager();
     SwarmNode worker = nodes.start("w1");
 
@@ -439,7 +439,7 @@ class SwarmNodeTest {
   }
 
   @Test
-  void theRefusalOfAnExternalAuthorityIsToldAsItIs() {
+  void refusalOfAnExternalAuthorityIsPropagatedUnchanged() {
     SwarmNode node =
         nodes.own(
             nodes

@@ -73,7 +73,7 @@ class IgnoredSignalsTest {
   }
 
   @Test
-  void eachMeansOfThisMachineResetsWhatIsIgnored() throws Exception {
+  void everyAvailableCommandPrefixResetsIgnoredSignals() throws Exception {
     List<String> look = List.of("grep", "SigIgn", "/proc/self/status");
     // The higher bits are signals of the C library.
     assertThat(outputWithIgnoredSignals(look)).endsWith("4207");

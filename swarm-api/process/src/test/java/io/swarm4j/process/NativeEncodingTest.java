@@ -30,7 +30,7 @@ class NativeEncodingTest {
   }
 
   @Test
-  void whatTheCharsetHasPasses() {
+  void textThatTheCharsetCanEncodeIsAccepted() {
     assertThatCode(
             () -> {
               ASCII.requireEncodable(List.of("echo", "?"), Map.of("A", "b"));

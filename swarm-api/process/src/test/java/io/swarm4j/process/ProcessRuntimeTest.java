@@ -136,7 +136,7 @@ class ProcessRuntimeTest {
   }
 
   @Test
-  void whoAttachesReachesTheInputThatTheSpecKeepsOpen() throws Exception {
+  void attachWritesToStdinIfTheSpecKeepsItOpen() throws Exception {
     Container container =
         ready(
             start(
@@ -288,7 +288,7 @@ class ProcessRuntimeTest {
   }
 
   @Test
-  void whatCannotStartSaysWhy() {
+  void startFailureNamesTheMissingCommandOrDirectory() {
     assertStartFails(
         ContainerSpec.of("process"), "has no command of its own; set a command in the service");
     assertStartFails(
@@ -389,7 +389,7 @@ class ProcessRuntimeTest {
   }
 
   @Test
-  void whatAProcessCannotBeGivenIsRefusedWithAllReasons() {
+  void settingsUnsupportedForProcessesAreAllReportedTogether() {
     ContainerSpec spec =
         shell("true")
             .withUser("nobody-else")
@@ -551,7 +551,7 @@ class ProcessRuntimeTest {
   }
 
   @Test
-  void limitsAreEnforcedWhereTheNodeSaysSo() throws Exception {
+  void memoryLimitIsEnforcedIfTheNodesLabelAdvertisesLimits() throws Exception {
     String limits = runtime.describe().engineLabels().get(ProcessRuntime.LIMITS_LABEL);
     TestTask greedy =
         TestTask.of(shell("x=$(head -c 32000000 /dev/zero | tr '\\0' x); echo got it"))
@@ -582,7 +582,7 @@ class ProcessRuntimeTest {
 
   @Test
   @Feature({"O09", "O10"})
-  void filesAreReplacedWhileTheTaskRunsAndItIsTold() throws Exception {
+  void signalledTaskReadsAFileThatWasReplacedWhileItRuns() throws Exception {
     String script = "trap 'cat $SWARM_SECRETS_DIR/pass' HUP; " + spin();
     FileTarget pass = new FileTarget("pass", "0", "0", 0400);
     TestTask task = TestTask.of(shell(script)).secret(pass, Payload.of("one\n"));

@@ -125,7 +125,7 @@ class RecoveryTest {
   }
 
   @Test
-  void tasksOfThisLifeAreNotTouched() throws Exception {
+  void recoveryLeavesTasksOfTheCurrentRuntimeRunning() throws Exception {
     try (ProcessRuntime runtime = ProcessRuntime.builder(new RealTime(), dir).build()) {
       Container container =
           runtime.create(

@@ -41,7 +41,7 @@ class RotatingLogTest {
   }
 
   @Test
-  void oldestFileMakesRoom() throws Exception {
+  void oldestFileIsDeletedWhenTheLogIsFull() throws Exception {
     try (RotatingLog log = new RotatingLog(dir, 500, 3)) {
       IntStream.range(0, 100).mapToObj(i -> line("line " + i)).forEach(log::append);
 
@@ -57,7 +57,7 @@ class RotatingLogTest {
   }
 
   @Test
-  void readingGoesOnWhereItStopped() {
+  void readingResumesFromTheReturnedPosition() {
     try (RotatingLog log = new RotatingLog(dir, 100, 5)) {
       log.append(line("one"));
       long next = log.read(0).next();
@@ -72,7 +72,7 @@ class RotatingLogTest {
   }
 
   @Test
-  void linesComeBackAsTheyWere() throws Exception {
+  void linesAreReadBackWithTheirBytesTimesAndStreams() throws Exception {
     try (RotatingLog log = new RotatingLog(dir, 1 << 20, 1)) {
       byte[] bytes = new byte[16 * 1024];
       for (int i = 0; i < bytes.length; i++) {

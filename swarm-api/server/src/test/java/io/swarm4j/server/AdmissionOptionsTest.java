@@ -35,7 +35,8 @@ class AdmissionOptionsTest {
     "--restricted=none, false, false",
     "'--restricted-allow=ServiceSpec.labels,ServiceSpec.task.placement.priority', false, false"
   })
-  void theProfileAppliesWhereTheSettingSays(String flags, boolean inDefault, boolean inScope) {
+  void profileAppliesToTheScopesThatTheOptionSelects(
+      String flags, boolean inDefault, boolean inScope) {
     SimulatedSwarm.Builder builder = SimulatedSwarm.builder().managers(1).workers(0);
     of(flags).hook().ifPresent(builder::admission);
     try (SimulatedSwarm sim = builder.start()) {

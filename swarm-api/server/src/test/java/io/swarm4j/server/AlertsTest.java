@@ -30,8 +30,8 @@ class AlertsTest {
     "no manager leads,     1 1 1, 1 0 0,     1 1 1,     1",
     "a node is not ready,  1 1 1, 1 1 1,     1 0 0,     1"
   })
-  void soManyAlertsFire(String situation, String up, String leader, String ready, int alerts)
-      throws IOException {
+  void documentedAlertsFireAsExpectedInPromtool(
+      String situation, String up, String leader, String ready, int alerts) throws IOException {
     Surroundings.require(Files.isExecutable(PROMTOOL), "promtool");
     List<String> expressions =
         Files.readAllLines(PAGE).stream()

@@ -240,7 +240,7 @@ class OperatorCommandsTest {
   }
 
   @Test
-  void eachCommandTellsTheVersion() {
+  void versionOptionPrintsTheSameVersionInASubcommand() {
     assertThat(run("--version")).startsWith("0 swarm4j ").isEqualTo(run("doctor", "-V"));
   }
 
@@ -284,7 +284,7 @@ class OperatorCommandsTest {
   }
 
   @Test
-  void aNodeThatCannotBeWatchedAsToldDoesNotStart() {
+  void nodeWithInvalidMonitorOptionsDoesNotStart() {
     Path data = folder.resolve("m1");
     String[] node = {
       "node", "--init", "--runtime=process", "--listen=127.0.0.1:0", "--data=" + data

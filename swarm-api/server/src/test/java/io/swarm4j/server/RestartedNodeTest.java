@@ -51,7 +51,7 @@ class RestartedNodeTest {
   }
 
   @Test
-  void aManagerWithoutAMajorityHasMetricsAndShowsWhatItKnows() throws IOException {
+  void managerWithoutAMajorityStillServesMetricsAndTheDashboard() throws IOException {
     try (SwarmNode first = node("m1").start();
         SwarmNode second = node("m2").start()) {
       enter(first);

@@ -10,7 +10,7 @@ import picocli.CommandLine;
 class RuntimeOptionsTest {
   @ParameterizedTest
   @CsvSource({"--runtime=docker, true", "--data-plane=kernel, false", "--runtime=process, false"})
-  void whoeverStartsContainersThatFindNoNamesIsWarned(String flag, boolean warned) {
+  void warnsIfContainersCannotResolveNamesWithoutTheKernelDataPlane(String flag, boolean warned) {
     RuntimeOptions options = CommandLine.populateCommand(new RuntimeOptions(), flag);
 
     assertThat(options.warning(JvmImages.NONE).orElse("").contains("--data-plane kernel"))

@@ -270,7 +270,7 @@ class SettingsTest {
   }
 
   @Test
-  void allFaultsOfAFileAreToldAtOnceWithTheirLines() throws IOException {
+  void allFaultsOfAFileAreReportedTogetherWithLineNumbers() throws IOException {
     Path file =
         file(
             """

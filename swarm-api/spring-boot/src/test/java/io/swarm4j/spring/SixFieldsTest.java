@@ -49,7 +49,7 @@ class SixFieldsTest {
         "0 0 0 ? * 5#2",
         "0 0 0 ? * MON#1,WED"
       })
-  void isDueWhenSpringSaysSo(String cron) {
+  void dueTimesMatchSpringsCronExpression(String cron) {
     CronExpression spring = CronExpression.parse(cron);
     JobSchedule schedule = JobSchedule.of(cron);
     Instant previous = null;

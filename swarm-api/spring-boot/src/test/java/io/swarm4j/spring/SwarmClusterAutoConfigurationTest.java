@@ -75,7 +75,7 @@ class SwarmClusterAutoConfigurationTest {
 
   @Test
   @Tag("slow")
-  void aMemberStartsAloneSaysWhomItWaitsForAndIsUpWithTheOthers() {
+  void healthIsDownAndNamesMissingMembersUntilTheyHaveStarted() {
     List<String> members = TestCluster.freeAddresses(3);
     try (var first = member(members, 0)) {
       HealthIndicator health = first.getBean(HealthIndicator.class);

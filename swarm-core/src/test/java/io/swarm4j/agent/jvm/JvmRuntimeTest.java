@@ -87,7 +87,7 @@ class JvmRuntimeTest {
   }
 
   @Test
-  void imagesAreToldApartByTheirTags() {
+  void imagesAreDistinguishedByTheirTags() {
     JvmImages images =
         JvmImages.builder().image("shop/web", task -> {}).image("shop/web:2", task -> {}).build();
 
@@ -373,7 +373,7 @@ class JvmRuntimeTest {
 
   @Test
   @Feature({"O09", "O10"})
-  void secretsAreFoundByTargetAndByNobodyElse() throws Exception {
+  void secretsAndConfigsAreFoundOnlyByTheirTargets() throws Exception {
     CompletableFuture<String> read = new CompletableFuture<>();
     start(
         task -> {
@@ -582,7 +582,7 @@ class JvmRuntimeTest {
   }
 
   @Test
-  void whoAttachesTypesIntoTheInputThatTheSpecKeepsOpen() throws Exception {
+  void attachWritesToStdinIfTheSpecKeepsItOpen() throws Exception {
     JvmImage echo =
         task -> {
           BufferedReader lines =

@@ -172,7 +172,7 @@ class TaskThreadsTest {
 
   @ParameterizedTest
   @MethodSource("ways")
-  void itsThreadsEndWithAFencedTask(Start start, End end) throws Exception {
+  void threadsOfAFencedTaskEndWithTheTask(Start start, End end) throws Exception {
     await(run(task -> startWorker(task, start), end).exit());
 
     assertThat(await(worker).isAlive()).isFalse();
@@ -180,8 +180,7 @@ class TaskThreadsTest {
 
   @ParameterizedTest
   @MethodSource("ways")
-  void withoutAFenceOnlyWhatATaskSpawnsOwnsOrHooksEndsWithIt(Start start, End end)
-      throws Exception {
+  void unfencedTaskEndsOnlyThreadsThatItSpawnedOwnsOrHooked(Start start, End end) throws Exception {
     fenced = false;
 
     await(run(task -> startWorker(task, start), end).exit());

@@ -210,7 +210,7 @@ class ForwarderTest {
   }
 
   @Test
-  void aWriteOfWhichNothingWasHeardFails() {
+  void forwardedWriteWithoutAResponseFailsAsUnavailable() {
     CompletableFuture<Node> written = write();
 
     time.advance(LONG);
@@ -240,7 +240,7 @@ class ForwarderTest {
   }
 
   @Test
-  void aManagerThatComesToLeadCommitsOnceWhatItCouldNotForward() {
+  void managerThatBecomesLeaderCommitsItsUnforwardedWriteOnce() {
     List<MemoryLog> logs = MemoryLog.group(2);
     Manager lost = follower("lost", logs.get(0));
     Manager heir = follower("heir", logs.get(1));

@@ -16,7 +16,7 @@ class FormerLeasesTest {
 
   @ParameterizedTest
   @CsvSource({"PT0S, false", "PT0S, true", "PT7.5S, false", "PT7.5S, true"})
-  void theNextLeaderReadsWhatWasStored(Duration remaining, boolean recovered) {
+  void leasesStoredInTheClusterAreReadBackEqual(Duration remaining, boolean recovered) {
     Cluster cluster = new Cluster(new ClusterId(1, 1), new Meta(1, NOW, NOW), ClusterSpec.DEFAULT);
     FormerLeases leases = new FormerLeases(remaining, recovered);
 

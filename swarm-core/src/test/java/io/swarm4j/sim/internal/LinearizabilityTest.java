@@ -88,7 +88,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void aRefusalHasToFitTheState() {
+  void refusalIsLinearizableOnlyIfTheStateJustifiesIt() {
     call(1, 2, Type.CREATE, 1, Result.DONE);
     call(3, 4, Type.CREATE, 2, Result.REFUSED);
     assertThat(isLinearizable()).isTrue();
@@ -98,7 +98,7 @@ class LinearizabilityTest {
   }
 
   @Test
-  void itAgreesWithTryingEveryOrder() {
+  void checkerAgreesWithABruteForceSearchOfAllOrders() {
     Chance chance = Chance.seeded(1);
     List<Type> types = List.of(Type.READ, Type.PUT, Type.SET, Type.INCREMENT, Type.REMOVE);
     int linearizable = 0;

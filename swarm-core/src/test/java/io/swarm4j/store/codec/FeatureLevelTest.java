@@ -73,14 +73,14 @@ class FeatureLevelTest {
   }
 
   @Test
-  void whatAllKnowIsLeftAlone() {
+  void valueWithoutNewerFeaturesIsReturnedUnchanged() {
     Plan plain = plan(new Task("dig", State.BUSY), null, 0);
 
     assertThat(codec.atLevel(Plan.class, plain, 1)).isSameAs(plain);
   }
 
   @Test
-  void onlyWhatMayBeNewerAndHasChangedIsLookedAt() {
+  void onlyChangedPartsThatMayNeedANewerLevelAreInspected() {
     LOOKS.set(0);
     Project before = new Project(new Note("dig"), List.of(new Budget(0)), State.IDLE);
     codec.atLevel(Project.class, before, 1);
@@ -105,7 +105,7 @@ class FeatureLevelTest {
   }
 
   @Test
-  void whatHasNoOlderFormIsRefusedWithItsPlace() {
+  void valueThatNeedsAHigherFeatureLevelIsRefusedWithItsPath() {
     assertThatThrownBy(
             () -> codec.atLevel(Plan.class, plan(new Task("dig", State.HAUNTED), null, 0), 1))
         .isInstanceOf(FeatureLevelException.class)

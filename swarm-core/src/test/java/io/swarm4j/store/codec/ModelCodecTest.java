@@ -58,7 +58,7 @@ class ModelCodecTest {
 
   @ParameterizedTest
   @MethodSource("objects")
-  void objectsComeBackAsTheyWere(StoreObject object) {
+  void objectsSurviveAnEncodingRoundTrip(StoreObject object) {
     byte[] bytes = codec.encode(StoreObject.class, object);
     StoreObject read = codec.decode(StoreObject.class, bytes);
     assertThat(read).isEqualTo(object);

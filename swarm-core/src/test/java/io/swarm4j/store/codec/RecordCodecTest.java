@@ -260,7 +260,7 @@ class RecordCodecTest {
   record AnyHolder(@Nullable String before, AnyNumber value) {}
 
   @Test
-  void constructorsCheckWhatIsRead() {
+  void constructorsValidateDecodedValues() {
     byte[] bytes = codec.encode(AnyHolder.class, new AnyHolder("x", new AnyNumber(-1)));
     assertThatThrownBy(() -> codec.decode(Holder.class, bytes))
         .isInstanceOf(CorruptDataException.class)

@@ -285,7 +285,7 @@ class DamageTest {
   }
 
   @Test
-  void aForeignFileIsCalledSo() throws IOException {
+  void foreignFileIsReportedAsNotALogSegment() throws IOException {
     writeRecords(1, true);
     disk.put(FIRST, "#!/bin/sh\necho this is not a log at all\n".getBytes(StandardCharsets.UTF_8));
     assertThatThrownBy(() -> open(disk, OPTIONS))
@@ -406,7 +406,7 @@ class DamageTest {
   }
 
   @Test
-  void salvageGoesOnFromTheSnapshotIfTheRecordsBehindItAreGone() throws IOException {
+  void salvageResumesFromTheSnapshotIfLaterRecordsAreLost() throws IOException {
     writeSnapshot(8, "state");
     String last = FileNames.segments(disk.list()).get(FileNames.segments(disk.list()).lastKey());
     byte[] bytes = disk.get(last);
@@ -500,7 +500,7 @@ class DamageTest {
   }
 
   @Test
-  void salvageNeverOverwritesWhatAnEarlierOneHadKept() throws IOException {
+  void repeatedSalvageKeepsTheCopyOfTheDamagedFile() throws IOException {
     writeRecords(5, true);
     for (int round = 0; round < 2; round++) {
       byte[] bytes = disk.get(FIRST);

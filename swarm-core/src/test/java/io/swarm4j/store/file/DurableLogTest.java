@@ -60,7 +60,7 @@ class DurableLogTest {
   @TempDir private Path directory;
 
   @Test
-  void whatWasCommittedIsThereAfterARestart() throws Exception {
+  void committedEntriesSurviveARestart() throws Exception {
     Copy first = new Copy();
     try (DurableLog log = open(first)) {
       for (int i = 1; i <= 20; i++) {
@@ -273,7 +273,7 @@ class DurableLogTest {
   }
 
   @Test
-  void aFlippedByteRefusesTheStartAndSaysWhatToDo() throws Exception {
+  void flippedByteFailsTheStartAndTheErrorSuggestsSalvage() throws Exception {
     Copy first = new Copy();
     try (DurableLog log = open(first)) {
       for (int i = 1; i <= 5; i++) {
@@ -331,7 +331,7 @@ class DurableLogTest {
   }
 
   @Test
-  void noFileHoldsWhatWasWrittenInClearAlsoWhenTheKeyIsRotated() throws Exception {
+  void noFileContainsPlaintextBeforeOrAfterAKeyRotation() throws Exception {
     Copy first = new Copy();
     try (DurableLog log =
         new DurableLog(directory, OpenOptions.defaults(), null, new RealTime(), 2_000)) {

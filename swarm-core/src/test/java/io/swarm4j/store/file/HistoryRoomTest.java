@@ -43,7 +43,7 @@ class HistoryRoomTest {
   }
 
   @Test
-  void whatFailsWithoutHistoryTooIsReported() {
+  void writeThatAlsoFailsWithoutHistoryThrows() {
     assertThatThrownBy(
             () ->
                 HistoryRoom.write(

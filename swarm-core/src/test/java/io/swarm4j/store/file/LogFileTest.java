@@ -94,7 +94,7 @@ class LogFileTest {
   }
 
   @Test
-  void closingWritesWhatWasAppended() {
+  void closeWritesAllAppendedRecords() {
     LogFile log = open(new Replayed());
     List<CompletionStage<Long>> stages = new ArrayList<>();
     for (int i = 0; i < 5_000; i++) {
@@ -120,7 +120,7 @@ class LogFileTest {
   }
 
   @Test
-  void whatDependsOnARecordIsRunInTheOrderOfTheRecords() throws Exception {
+  void appendCallbacksRunInRecordOrderOnOneThread() throws Exception {
     List<Long> order = Collections.synchronizedList(new ArrayList<>());
     Set<Thread> runners = ConcurrentHashMap.newKeySet();
     List<CompletableFuture<Void>> all = new ArrayList<>();
@@ -395,7 +395,7 @@ class LogFileTest {
   }
 
   @Test
-  void whatIsQueuedDuringAForceIsWrittenTogether() throws Exception {
+  void recordsQueuedDuringAForceShareTheNextForce() throws Exception {
     FakeDisk disk = new FakeDisk();
     OpenOptions options = OpenOptions.defaults();
     try (LogFile log = LogFile.open("disk", disk, options, THREADS, new Replayed())) {

@@ -29,7 +29,7 @@ class PowerFailureTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-  void whatWasAcknowledgedSurvives(int hundred) throws IOException {
+  void acknowledgedRecordsSurvivePowerFailures(int hundred) throws IOException {
     for (int seed = hundred * 100; seed < hundred * 100 + 40; seed++) {
       random = new Random(seed);
       written.clear();

@@ -27,7 +27,7 @@ class EpochsTest {
   private final View backup = View.of(7, List.of());
 
   @Test
-  void eachRestoreOfOneBackupIsAboveWhatTheOneBeforeCanHaveCommitted() {
+  void laterRestoreOfABackupStartsAboveAllRevisionsOfAnEarlierRestore() {
     long first = Epochs.begin(backup, NOW).revision();
     long second = Epochs.begin(backup, NOW.plusSeconds(60)).revision();
 

@@ -36,7 +36,7 @@ class FileErrorsTest {
   }
 
   @Test
-  void otherReasonsAreThoseOfTheSystem() {
+  void otherErrorsKeepTheSystemsMessage() {
     IOException full = new FileSystemException("/data/log", null, "No space left on device");
 
     assertThat(FileErrors.reason(full, "/data")).isEqualTo("/data/log: No space left on device");

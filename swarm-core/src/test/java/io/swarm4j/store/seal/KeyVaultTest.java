@@ -64,7 +64,7 @@ class KeyVaultTest {
   }
 
   @Test
-  void keysThatCanNotBeKeptOnDiskAreNotInForce() throws Exception {
+  void keysThatCannotBeWrittenToDiskAreNotUsed() throws Exception {
     KeyRing first = KeyRing.create(Chance.secure());
     KeyVault vault = KeyVault.create(directory, first);
     KeyRing second = first.withNewKey(Chance.secure());

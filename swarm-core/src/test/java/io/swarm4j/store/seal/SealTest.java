@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SealTest {
 
   @Test
-  void whatWasChangedIsNotDecrypted() {
+  void tamperedCiphertextOrAWrongContextIsRefused() {
     Seal seal = new Seal(KeyRing.create(Chance.secure()), Chance.secure());
     byte[] context = {1};
     byte[] sealed = seal.seal(new byte[] {7, 8, 9}, context);

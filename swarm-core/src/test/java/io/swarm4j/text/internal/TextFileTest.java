@@ -58,7 +58,7 @@ class TextFileTest {
         "K+/1\u00a0\u200b",
         "K+/1\r\n\032"
       })
-  void aTokenIsReadWithoutWhatSurroundsIt(String text) throws IOException {
+  void tokenIsReadWithoutSurroundingCharacters(String text) throws IOException {
     assertThat(TextFile.token(file(text.getBytes(UTF_8)))).isEqualTo("K+/1");
   }
 

@@ -27,7 +27,7 @@ class SwarmClockTest {
   }
 
   @Test
-  void oneWrongClockIsOutvotedAlsoTheOwn() {
+  void singleWrongClockIsOutvotedEvenIfItIsTheLocalClock() {
     THREE.forEach(manager -> vote(manager, Duration.ZERO));
 
     time.skew(own, ofHours(1));
@@ -58,7 +58,7 @@ class SwarmClockTest {
   }
 
   @Test
-  void aNewLeaderKeepsTheTimeOfTheFormerOneUntilItHasHeardTheOthers() {
+  void newLeaderKeepsTheFormerLeadersTimeUntilOtherManagersHaveVoted() {
     time.skew(own, ofHours(1));
     clock.follow(time.now());
     assertThat(error()).isZero();

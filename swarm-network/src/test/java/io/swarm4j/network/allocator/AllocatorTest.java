@@ -312,7 +312,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aUsedUpPoolIsSaidAndServesWhoWaitedLongestWhenAnAddressIsFreed() {
+  void exhaustedPoolIsReportedAndAFreedAddressGoesToTheLongestWaitingTask() {
     swarm.overlay("x", "10.0.9.0/29");
     Service service = swarm.service(spec("web", "x"));
     List<Task> tasks = swarm.tasks(service, 1, 7);
@@ -416,7 +416,7 @@ class AllocatorTest {
   }
 
   @Test
-  void usedUpAddressPoolsAreSaidAndWaitedFor() {
+  void exhaustedAddressPoolsAreReportedAndTasksWaitForANewPool() {
     ClusterSpec narrow = ClusterSpec.DEFAULT.withAddressPools(List.of(Subnet.parse("10.9.0.0/24")));
     swarm.cluster(narrow);
     swarm.overlay("first");
@@ -530,7 +530,7 @@ class AllocatorTest {
   }
 
   @Test
-  void aNewLeaderGoesOnWhereTheLastOneStopped() {
+  void newLeaderContinuesAddressAndPortAllocationInSequence() {
     swarm.ingress();
     swarm.overlay("backend", "10.0.9.0/24");
     Service service = swarm.service(publishing(spec("web", "backend"), PortSpec.ingress(0, 80)));
@@ -545,7 +545,7 @@ class AllocatorTest {
   }
 
   @Test
-  void whatDoesNotFitInATransactionFollowsInTheNext() {
+  void allocationsThatExceedATransactionContinueInTheNext() {
     swarm = new TestSwarm(AllocatorOptions.DEFAULT, 10);
     swarm.overlay("backend");
     Service service = swarm.service(spec("web", "backend"));
@@ -553,7 +553,7 @@ class AllocatorTest {
   }
 
   @Test
-  void theCheckFindsWhatIsWrong() {
+  void checkFindsADuplicateAddress() {
     Network network = swarm.overlay("x", "10.0.9.0/24");
     Service service = swarm.service(spec("web", "x"));
     Task task = swarm.task(service, 1);
@@ -584,7 +584,7 @@ class AllocatorTest {
   }
 
   @Test
-  void theCheckFindsWhatIsLeftInANetworkThatIsGone() {
+  void checkFindsAddressesLeftInADeletedNetwork() {
     TestSwarm broken = new TestSwarm();
     Network network = broken.overlay("x", "10.0.9.0/24");
     broken.task(broken.service(spec("web", "x")), 1);

@@ -73,7 +73,7 @@ class ForeignRoutesTest {
   }
 
   @Test
-  void subnetsKeepClearOfWhatEachNodeReportsAsThatChanges() {
+  void newSubnetsAvoidTheRoutesThatNodesCurrentlyReport() {
     Node first = swarm.node("w1", "10.0.1.20");
     Node second = swarm.node("w2", "192.0.2.2");
     report(first, "10.0.0.0/24");

@@ -76,7 +76,7 @@ class OverlayKeysTest {
   }
 
   @Test
-  void anotherLeaderGoesOnWhereTheLastOneEnded() {
+  void newLeaderKeepsTheKeyRotationSchedule() {
     lead(0);
     network(true);
     Store first = store;

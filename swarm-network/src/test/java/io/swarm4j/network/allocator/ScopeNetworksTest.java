@@ -97,7 +97,7 @@ class ScopeNetworksTest {
   }
 
   @Test
-  void aSubnetThatAnotherScopeHasDoesNotTellItsNetwork() {
+  void subnetClashWithAnotherScopeDoesNotRevealItsNetwork() {
     begin(false);
     NetworkSpec wanted =
         NetworkSpec.overlay("own").withPools(List.of(NetworkSpec.IpPool.of("10.9.0.0/24")));

@@ -47,7 +47,7 @@ class LoopbackLeaseTest {
   }
 
   @Test
-  void aBlockHasOneHolder() {
+  void secondLeaseOfATakenBlockGetsAnotherBlock() {
     try (LoopbackLease first = lease(100);
         LoopbackLease second = lease(first.block())) {
       assertThat(second.block()).isNotEqualTo(first.block());
@@ -56,7 +56,7 @@ class LoopbackLeaseTest {
   }
 
   @Test
-  void theSearchGoesOnAtTheLowestBlock() {
+  void searchForAFreeBlockWrapsAroundAfterTheLastBlock() {
     List<LoopbackLease> leases = new ArrayList<>();
     try {
       leases.add(lease(LAST_BLOCK));
@@ -92,7 +92,7 @@ class LoopbackLeaseTest {
   }
 
   @Test
-  void whenAllAreTakenTheErrorSaysWhatToDo() throws IOException {
+  void errorForExhaustedBlocksNamesTheRangeAndTheRemedy() throws IOException {
     try (ServerSocket everywhere = new ServerSocket(0)) {
       assertThatThrownBy(() -> LoopbackLease.acquire(70, everywhere.getLocalPort()))
           .isInstanceOf(UnavailableException.class)

@@ -189,7 +189,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void membersOfAClusterAreFoundFromTheirStartOnWhereItsServiceSaysSo() {
+  void membersLabelStartedMakesTasksResolvableOnceTheyAreStarting() {
     Service service =
         swarm.service(
             spec("database", "backend").withLabels(Map.of("swarm4j.dns.members", "started")));

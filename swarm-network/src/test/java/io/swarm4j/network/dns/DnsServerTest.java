@@ -80,7 +80,7 @@ class DnsServerTest {
   }
 
   @Test
-  void whoAsksDecidesWhatIsSeen() throws Exception {
+  void clientAddressDeterminesWhichNamesResolve() throws Exception {
     InetSocketAddress address = listen(server, List.of());
     byte[] query = Dig.query("web.", DnsRecordType.A, 0);
     assertThat(Dig.udp(address, here, query).code()).isEqualTo(DnsResponseCode.NXDOMAIN);
@@ -102,7 +102,7 @@ class DnsServerTest {
   }
 
   @Test
-  void othersNamesAreNotAskedForWhoIsOnInternalNetworksAlone() throws Exception {
+  void queriesFromInternalOnlyNetworksAreNotForwardedUpstream() throws Exception {
     Network vault =
         swarm.network(NetworkSpecBuilder.builder().name("vault").internal(true).build());
     InetSocketAddress upstream = listen(server, List.of(backend.id()));
@@ -130,7 +130,7 @@ class DnsServerTest {
 
   @Test
   @Timeout(60)
-  void whoeverCanNotTellIsFollowedByTheNextAndServersMayChange() throws Exception {
+  void failingUpstreamFallsThroughToTheNextAndUpstreamsAreReloaded() throws Exception {
     InetSocketAddress good = listen(server, List.of(backend.id()));
     AtomicReference<List<InetSocketAddress>> upstreams = new AtomicReference<>(List.of());
     try (DnsServer helpless = server(List.of(deadPort()));

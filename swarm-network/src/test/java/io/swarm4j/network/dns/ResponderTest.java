@@ -122,7 +122,7 @@ class ResponderTest {
   }
 
   @Test
-  void whatExistsWithoutRecordsOfATypeIsNotDenied() {
+  void existingNameWithoutRecordsOfTheTypeGetsAnEmptyNoErrorReply() {
     running(spec("customer", "backend"), 1);
     Dig.Reply reply = dig("customer.", DnsRecordType.AAAA, backend);
     assertThat(reply.code()).isEqualTo(DnsResponseCode.NOERROR);
@@ -183,7 +183,7 @@ class ResponderTest {
   }
 
   @Test
-  void aLongAnswerIsCutToWhatTheAskerTakes() {
+  void longAnswerIsTruncatedToTheClientsSizeLimit() {
     Network large = swarm.overlay("large", "10.1.0.0/16");
     running(spec("many", "large"), 300);
     Dig.Reply classic = ask(Dig.query("tasks.many.", DnsRecordType.A, 0), true, large);
@@ -199,7 +199,7 @@ class ResponderTest {
   }
 
   @Test
-  void whatIsNoQueryGetsNoReply() {
+  void responsesAndTruncatedPacketsGetNoReply() {
     byte[] response = Dig.query("web.", DnsRecordType.A, 0);
     response[2] |= (byte) 0x80;
     assertThat(outcome(response)).isEqualTo(Outcome.NONE);
@@ -207,7 +207,7 @@ class ResponderTest {
   }
 
   @Test
-  void malformedQueriesAreToldSo() {
+  void malformedOrUnsupportedQueriesGetTheMatchingErrorCode() {
     byte[] query = Dig.query("web.", DnsRecordType.A, 0);
     byte[] twoQuestions = query.clone();
     twoQuestions[5] = 2;
@@ -234,7 +234,7 @@ class ResponderTest {
   }
 
   @FuzzTest
-  void noMessageBreaksIt() throws Exception {
+  void mutatedQueriesNeverBreakTheResponder() throws Exception {
     running(spec("customer", "backend"), 3);
     Chance chance = Chance.seeded(20);
     List<byte[]> seeds =

@@ -177,7 +177,7 @@ class EndpointTableTest {
   }
 
   @Test
-  void followingChangesGivesTheSameAsComputingAnew() {
+  void incrementalUpdatesGiveTheSameTableAsRecomputing() {
     Random random = new Random(5);
     swarm.overlay("backend");
     EndpointTable table = EndpointTable.of(swarm.view());

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class ServiceBalancingTest {
 
   @Test
-  void labelsSayHowToBalance() {
+  void labelsAreReadIntoBalancingOptions() {
     assertThat(ServiceBalancing.of(Map.of("team", "a"))).isSameAs(ServiceBalancing.DEFAULT);
     assertThat(
             ServiceBalancing.of(

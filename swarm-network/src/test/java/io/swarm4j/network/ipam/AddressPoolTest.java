@@ -71,7 +71,7 @@ class AddressPoolTest {
   }
 
   @Test
-  void aFreedAddressCoolsDownUnlessNobodyHasUsedIt() {
+  void freedAddressCoolsDownUnlessItWasNeverUsed() {
     AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
     CoolDown coolDown = new CoolDown(Duration.ofSeconds(2), now::get);
     AddressPool cooling = new AddressPool(IpPool.of("10.0.9.0/29"), coolDown);
@@ -120,7 +120,7 @@ class AddressPoolTest {
   }
 
   @Test
-  void aReservedAddressGoesFromTaskToTaskAndToNobodyElse() {
+  void reservedAddressIsGivenOnlyToTasksOfItsService() {
     Ip fixed = ip("10.0.9.3");
     assertThat(pool.reserve(fixed, SERVICE, holder -> false)).isTrue();
     assertThat(pool.allocate(task(1))).isEqualTo(ip("10.0.9.2"));
@@ -147,7 +147,7 @@ class AddressPoolTest {
   }
 
   @Test
-  void afterARestartTheOrderGoesOnBehindTheHighestAddress() {
+  void allocationContinuesAfterTheHighestRestoredAddress() {
     pool.restore(ip("10.0.9.9"), task(1));
     pool.restore(ip("10.0.9.5"), task(2));
     assertThat(pool.restore(ip("10.0.9.5"), task(3))).isFalse();
@@ -157,7 +157,7 @@ class AddressPoolTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void whatIsHeldIsWhatAPlainMapSays(long seed) {
+  void poolAgreesWithAPlainMapUnderRandomOperations(long seed) {
     Random random = new Random(seed);
     AddressPool small =
         new AddressPool(

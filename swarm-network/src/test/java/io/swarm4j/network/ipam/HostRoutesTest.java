@@ -19,7 +19,7 @@ class HostRoutesTest {
       """;
 
   @Test
-  void routesAreReadButForTheDefaultOneOurOwnAndWhatCannotBeRead() {
+  void parsingSkipsTheDefaultRouteOwnRoutesAndUnreadableLines() {
     assertThat(HostRoutes.parse(TABLE, name -> name.startsWith("s4j")))
         .containsExactly(Subnet.parse("172.17.0.0/16"), Subnet.parse("10.0.2.0/24"));
     assertThat(HostRoutes.parse("", name -> false)).isEmpty();

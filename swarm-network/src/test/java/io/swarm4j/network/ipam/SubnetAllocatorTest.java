@@ -73,7 +73,7 @@ class SubnetAllocatorTest {
   }
 
   @Test
-  void aClashNamesWhatIsInTheWay() {
+  void clashNamesTheOverlappingNetworkOrRoute() {
     SubnetAllocator subnets = new SubnetAllocator(List.of(subnet("192.168.0.0/16")));
     subnets.take(subnet("10.0.9.0/25"), network(5));
 

@@ -123,7 +123,7 @@ class BalancerChoiceTest {
   }
 
   @Test
-  void familiesMix() throws Exception {
+  void frontendsAndBackendsMayMixIpv4AndIpv6() throws Exception {
     InetAddress v6 = Ip.parse("::1").toInetAddress();
     try (BalancerFixture fixture = new BalancerFixture()) {
       TestServer six = fixture.closing(TestServer.greeting("six", v6));

@@ -53,7 +53,7 @@ class BalancerLifecycleTest {
   }
 
   @Test
-  void aClosedBalancerSaysSo() throws Exception {
+  void closedBalancerRefusesConfigsAndLeavesNoThreads() throws Exception {
     Balancer balancer = Balancer.builder("closed").build();
     balancer.close();
     assertThat(balancer.apply(new BalancerConfig(1, List.of())))

@@ -43,7 +43,7 @@ class FrontendOptionsTest {
   }
 
   @Test
-  void aStickyClientComesBackToItsBackendWhileThatIsOffered() throws Exception {
+  void stickyClientKeepsItsBackendWhileThatBackendIsConfigured() throws Exception {
     FrontendOptions sticky = FrontendOptions.NONE.withStickiness(Duration.ofHours(1));
     Backend a = fixture.greeting("a").backend();
     Backend b = fixture.greeting("b").backend();
@@ -114,7 +114,7 @@ class FrontendOptionsTest {
   }
 
   @Test
-  void whatDoesNotDrainCanBeCut() throws Exception {
+  void connectionThatDoesNotDrainCanBeCut() throws Exception {
     InetSocketAddress web = web(FrontendOptions.NONE, fixture.greeting("a").backend());
     try (Socket stubborn = connect(web)) {
       assertThat(TestServer.readLine(stubborn.getInputStream())).isEqualTo("a");
@@ -188,7 +188,7 @@ class FrontendOptionsTest {
   }
 
   @Test
-  void aProxyInFrontSaysForWhomItConnects() throws Exception {
+  void clientAddressFromAnIncomingProxyHeaderIsPassedToTheBackend() throws Exception {
     for (ProxyProtocol version : List.of(ProxyProtocol.V1, ProxyProtocol.V2)) {
       TestServer echo =
           fixture.closing(
@@ -225,7 +225,7 @@ class FrontendOptionsTest {
   }
 
   @Test
-  void whoDoesNotSayForWhomItConnectsIsReset() throws Exception {
+  void connectionWithoutAValidProxyHeaderIsReset() throws Exception {
     InetSocketAddress web =
         web(FrontendOptions.NONE.withProxyProtocolIn(true), fixture.greeting("a").backend());
     for (String first : List.of("GET / HTTP/1.1\r\n", "PROXY TCP4 x y 1 2\r\n", "P".repeat(200))) {

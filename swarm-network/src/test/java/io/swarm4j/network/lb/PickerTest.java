@@ -33,7 +33,7 @@ class PickerTest {
   }
 
   @Test
-  void turnsFollowTheWeights() {
+  void roundRobinFollowsTheWeights() {
     Picker picker =
         Picker.of(
             Algorithm.ROUND_ROBIN, List.of(target("a", 50), target("b", 10), target("c", 20)));
@@ -83,7 +83,7 @@ class PickerTest {
 
   @Test
   @SuppressWarnings("ReferenceEquality") // The target is an element of the same list.
-  void whoIsNotEligibleIsPassedOver() {
+  void ineligibleTargetsAreSkippedByEveryAlgorithm() {
     List<Target> two = targets(2);
     for (Algorithm algorithm : Algorithm.values()) {
       Picker picker = Picker.of(algorithm, two);

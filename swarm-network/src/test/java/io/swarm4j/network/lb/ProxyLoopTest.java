@@ -70,7 +70,7 @@ class ProxyLoopTest {
 
   /** Netty checks for a shutdown before it runs the tasks of an iteration, and exits after them. */
   @Test
-  void whatIsWatchedHearsOfAShutdownThatBeginsWithinATurn() throws Exception {
+  void watcherIsNotifiedOfAShutdownThatBeginsDuringALoopIteration() throws Exception {
     AtomicInteger ends = new AtomicInteger();
     Watcher watcher =
         new Watcher() {

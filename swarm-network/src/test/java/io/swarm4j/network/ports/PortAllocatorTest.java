@@ -138,7 +138,7 @@ class PortAllocatorTest {
   }
 
   @Test
-  void restoringTellsPortsThatSomebodyElseHolds() {
+  void restoreReturnsThePortsThatAnotherServiceHolds() {
     assertThat(ports.restore(service(1), List.of(PortSpec.ingress(30_005, 80)))).isEmpty();
     List<PortSpec> refused =
         ports.restore(service(2), List.of(PortSpec.ingress(30_005, 80), PortSpec.ingress(81, 80)));

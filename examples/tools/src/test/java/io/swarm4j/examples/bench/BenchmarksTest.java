@@ -31,7 +31,7 @@ class BenchmarksTest {
   }
 
   @Test
-  void whatIsMissingIsToldBeforeAnythingStarts() {
+  void missingPrerequisitesAreReportedBeforeAnyBenchmarkStarts() {
     List<Benchmark> chosen = List.of(Benchmark.START, Benchmark.LB, Benchmark.HEAP);
 
     assertThat(

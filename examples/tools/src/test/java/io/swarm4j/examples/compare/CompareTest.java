@@ -41,7 +41,7 @@ class CompareTest {
   }
 
   @Test
-  void onlyWhatThePageNamesMayDiffer() {
+  void onlyDocumentedDifferencesAreAccepted() {
     Declared declared = new Declared("| `container Config.Labels` | none | some |");
     Step step = Step.of("service rm web");
 

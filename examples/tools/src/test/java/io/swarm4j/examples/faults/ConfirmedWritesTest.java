@@ -25,7 +25,7 @@ class ConfirmedWritesTest {
   }
 
   @Test
-  void aReadMayFailOrLackWhatIsConfirmedWhileItRuns() {
+  void readMayFailOrMissAWriteThatIsConfirmedConcurrently() {
     ledger.read("m1", write -> "ERR no leader");
     ledger.read(
         "m2",

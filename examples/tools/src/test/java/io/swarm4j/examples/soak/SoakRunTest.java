@@ -29,7 +29,7 @@ class SoakRunTest {
   }
 
   @Test
-  void growthIsNamed() {
+  void footprintNamesTheResourcesThatHaveGrown() {
     Footprint before = new Footprint(10 << 20, 20, 30, 0);
 
     assertThat(new Footprint(20 << 20, 22, 30, 1 << 20).grownSince(before)).isEmpty();

@@ -151,7 +151,7 @@ class ForwardedWritesTest {
   }
 
   @Test
-  void aTransactionIsRefusedWholeIfWhatItReadHasChangedOrAWriteIsNotAdmitted() {
+  void wholeTransactionIsRefusedIfAReadIsStaleOrAWriteIsNotAdmitted() {
     View base = view();
     write(record("app", "shop"));
     write(create(ServiceSpec.of("web", "idle")));
@@ -222,7 +222,7 @@ class ForwardedWritesTest {
   }
 
   @Test
-  void whatWasChangedByOthersIsNotOverwritten() {
+  void writeBasedOnAStaleViewDoesNotOverwriteANewerChange() {
     write(create(ServiceSpec.of("web", "idle")));
     View base = view();
     write(label("web", 1));
@@ -257,7 +257,7 @@ class ForwardedWritesTest {
   }
 
   @Test
-  void aReferenceToWhatWasDeletedMeanwhileIsNotStored() {
+  void writeThatRefersToAConcurrentlyDeletedSecretIsRefused() {
     write(create(ServiceSpec.of("web", "idle")));
     write(secret("key", 1));
     View base = view();
@@ -278,7 +278,7 @@ class ForwardedWritesTest {
   }
 
   @Test
-  void whatWasCreatedAndDeletedIsNotCreatedAgainByARepeatedRequest() {
+  void repeatedRequestDoesNotRecreateADeletedObject() {
     View base = view();
     Write request = requestOn(base, secret("key", 1));
     assertThat(isCommitted(request)).isTrue();

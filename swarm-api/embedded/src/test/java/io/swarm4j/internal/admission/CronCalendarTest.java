@@ -49,7 +49,7 @@ class CronCalendarTest {
         "0 0 31 */5 * ~ 2028-01-31 2029-01-31 2030-01-31",
         "0 0 29 feb */7 ~ 2032-02-29 2060-02-29 2088-02-29 2128-02-29"
       })
-  void daysAreThoseOfCrontab(String cron, String dates) {
+  void dayFieldsFollowCrontabSemantics(String cron, String dates) {
     List<Instant> expected =
         List.of(dates.split(" ")).stream().map(day -> Instant.parse(day + "T00:00:00Z")).toList();
 

@@ -72,7 +72,7 @@ class EmbeddedClusterTest {
   }
 
   @Test
-  void whatWasConfirmedIsStillRead() {
+  void confirmedWriteIsReadableWhileThereIsNoLeader() {
     betweenLeaders(() -> {}); // This stops the first manager, so its replica becomes stale.
     engine.host().join(engine.submit(tx -> tx.put(service("web"))));
     CompletableFuture<Service> read = new CompletableFuture<>();

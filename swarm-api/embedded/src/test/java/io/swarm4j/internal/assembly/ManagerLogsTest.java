@@ -44,7 +44,7 @@ class ManagerLogsTest {
   }
 
   @Test
-  void withoutTheArtifactThatReplicatesAReplicatedLogIsNotStartedAnew() throws IOException {
+  void replicatedLogIsRefusedWithoutTheRaftArtifact() throws IOException {
     Files.createDirectory(directory.resolve("manager-1"));
     assertThatThrownBy(() -> ManagerLogs.of(managers(1), null, null))
         .hasMessageContaining("io.swarm4j:swarm-raft");

@@ -135,7 +135,7 @@ class NodeNetworksTest {
   }
 
   @Test
-  void aPlaneThatDoesNotAnswerTheDoctorIsTold() {
+  void dataPlaneThatDoesNotAnswerTheDoctorIsReportedAsAFailure() {
     first.found.complete(List.of());
     first.applied.reached(9);
     CompletableFuture<List<Diagnosis>> found = networks.diagnose(false).toCompletableFuture();

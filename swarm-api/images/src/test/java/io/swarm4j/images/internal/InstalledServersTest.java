@@ -171,7 +171,7 @@ class InstalledServersTest {
   }
 
   @Test
-  void postgresWithoutAPasswordSaysWhichVariableItNeeds() {
+  void errorForPostgresWithoutAPasswordNamesTheVariable() {
     assertThatThrownBy(() -> up("services: {db: {image: postgres}}"))
         .hasMessageContaining("set POSTGRES_PASSWORD");
   }

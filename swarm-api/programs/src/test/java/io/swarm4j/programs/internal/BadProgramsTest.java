@@ -184,7 +184,7 @@ class BadProgramsTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void aCommandThatBindsTheWildcardAddressIsToldThePlaceholders() throws IOException {
+  void errorForACommandThatBindsTheWildcardAddressSuggestsThePlaceholders() throws IOException {
     int port;
     try (ServerSocket free = new ServerSocket(0)) {
       port = free.getLocalPort();

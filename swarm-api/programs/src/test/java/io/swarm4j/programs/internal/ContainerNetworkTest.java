@@ -198,7 +198,7 @@ class ContainerNetworkTest {
   }
 
   @Test
-  void everyCopyOfNettyIsToldToUseTheSocketsOfTheJdk() {
+  void noNativePropertyIsSetForShadedCopiesOfNetty() {
     assertThat(ask("property,com.example.shaded.io.netty.transport.noNative")).isEqualTo("true");
     assertThat(ask("property,com.example.other")).isEqualTo("null");
   }

@@ -125,7 +125,7 @@ class ProgramFaultsTest {
   }
 
   @Test
-  void aSlotIsReachedByItself() throws IOException {
+  void singleSlotCanBeAddressedByItsName() throws IOException {
     URI uri = swarm.services().uri("server.1", Peer.HTTP).resolve("/?address");
     try (InputStream direct = uri.toURL().openStream();
         Socket socket = swarm.services().connect("server.1", Peer.HTTP)) {

@@ -105,7 +105,7 @@ class ProgramsTest {
   }
 
   @Test
-  void anImageHasOneMeaning() {
+  void registeringAnImageNameTwiceIsRefused() {
     Swarm.Builder builder = Swarm.builder().image("web", Program.command("true"));
 
     assertThatThrownBy(() -> builder.image("web:latest", Program.command("false")))

@@ -129,7 +129,7 @@ class EncryptionTest {
   }
 
   @Test
-  void packetsAreMarkedBeforeAnOverlayIsThereAndUntilItIsGone() {
+  void packetsAreMarkedFromBeforeAnOverlayIsCreatedUntilItIsRemoved() {
     KernelConfig plain = config(false, keys(1, 3), B);
     KernelConfig encrypted = config(true, keys(1, 3), B);
     EncryptionTable none = EncryptionTable.of(plain, PORT);
@@ -167,7 +167,7 @@ class EncryptionTest {
   }
 
   @Test
-  void anAssociationIsMadeAnewAfterHalfOfItsPackets() {
+  void securityAssociationIsRenewedAfterHalfOfItsPackets() {
     Encryption inForce = at(A, config(true, keys(1, 1), B));
     List<String> ids = List.copyOf(inForce.states().keySet());
     list(ids.get(0), 1L << 31);
@@ -204,7 +204,7 @@ class EncryptionTest {
   }
 
   @Test
-  void noSecretShows() {
+  void toStringHidesKeyMaterial() {
     Encryption encryption = at(A, config(true, keys(1, 3), B));
     String material =
         encryption.states().values().iterator().next().replaceAll(".*0x(\\S+) 128", "$1");

@@ -95,7 +95,7 @@ class HostFirewallTest {
   }
 
   @Test
-  void rulesThatAReloadHasTakenComeBackAndGoWithThePlane() {
+  void flushedRulesAreRestoredAndAreRemovedWithTheDataPlane() {
     host("iptables -P INPUT DROP");
     join(plane.restoreIfFlushed());
     String rules = host("iptables -S");

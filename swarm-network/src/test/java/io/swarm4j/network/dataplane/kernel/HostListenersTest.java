@@ -31,7 +31,7 @@ class HostListenersTest {
   }
 
   @Test
-  void aPortIsHeldByWhoeverListensOnAnAddressWhereItWouldBeOpen() {
+  void portConflictsOnlyWithAListenerOnAnOverlappingAddressAndProtocol() {
     assertThat(held(8080, Protocol.TCP, null)).as("all addresses").isTrue();
     assertThat(held(8080, Protocol.TCP, "10.100.0.9")).isTrue();
     assertThat(held(8080, Protocol.UDP, null)).as("another protocol").isFalse();
@@ -46,7 +46,7 @@ class HostListenersTest {
   }
 
   @Test
-  void whatListensOnAnAddressOfTheSwarmHoldsNothing() {
+  void listenerOnAnExcludedSwarmAddressIsNoPortConflict() {
     PublishedPort port = new PublishedPort(null, Protocol.TCP, 8082, List.of());
 
     assertThat(LISTENERS.excluding(Set.of(Ip.parse("10.100.0.1"))).conflictsWith(port)).isFalse();

@@ -165,7 +165,7 @@ class HostRoutingTest {
   }
 
   @Test
-  void theRoutesOfAnEarlierVersionMoveAsideAndDeletedRulesComeBack() {
+  void routesOfAnEarlierVersionAreMigratedAndDeletedRulesAreRestored() {
     assertThat(join(planes.get(0).restoreIfFlushed())).isFalse();
     String before = sh("h1", "ip rule show");
     sh("h1", "ip rule del pref 100 fwmark 0x2000/0x2000; ip route flush table 5344");

@@ -171,7 +171,7 @@ class IsolationPlannerTest {
   }
 
   @Test
-  void theRulesDropWhatGoesToLinkLocalAddresses() {
+  void rulesDropTrafficToLinkLocalAddresses() {
     signUp("acme");
 
     assertThat(rules(config().isolation()))

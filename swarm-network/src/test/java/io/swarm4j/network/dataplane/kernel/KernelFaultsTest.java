@@ -109,7 +109,8 @@ class KernelFaultsTest {
   }
 
   @Test
-  void aTaskThatEndsWhileItIsLookedAtIsNoDifference(@TempDir Path folder) throws Exception {
+  void taskThatEndsDuringADiagnosisIsNotReportedAsADifference(@TempDir Path folder)
+      throws Exception {
     Path namespace = Files.createFile(folder.resolve("net"));
     boolean[] ending = {false};
     Script script =

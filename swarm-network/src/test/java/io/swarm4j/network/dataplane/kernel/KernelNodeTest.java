@@ -125,7 +125,7 @@ class KernelNodeTest {
   }
 
   @Test
-  void whatIsInForceStaysUntilTheStateIsKnown() {
+  void existingRulesAreKeptUntilTheStateIsKnown() {
     loop.execute(() -> node.reset(View.EMPTY));
     node.started(new TaskId(1, 1), new NetworkNamespace("/proc/1/ns/net"));
     time.advance(Duration.ofSeconds(10));
@@ -137,7 +137,7 @@ class KernelNodeTest {
   }
 
   @Test
-  void whoWaitsForATaskToReachServicesWaitsUntilItsStartButNotForLong() {
+  void connectedCompletesWhenTheTaskStartsOrAfterATimeout() {
     follow();
     TaskId quick = new TaskId(1, 1);
     CompletableFuture<?> first = node.connected(quick).toCompletableFuture();
@@ -156,7 +156,7 @@ class KernelNodeTest {
   }
 
   @Test
-  void aTaskThatEndsBeforeItsNetworksAreThereWaitsNoLonger() {
+  void waitForATasksNetworksIsCancelledWhenTheTaskEnds() {
     Task task = swarm.reach(swarm.task(web, 1), TaskState.ASSIGNED);
     CompletableFuture<?> waiting = ready(task);
     node.ended(task.id());
@@ -165,7 +165,7 @@ class KernelNodeTest {
   }
 
   @Test
-  void anInterfaceThatIsMissingIsNamedUntilItIsThere() {
+  void missingInterfaceIsReportedUntilItAppears() {
     PortSpec port = new PortSpec("", Protocol.TCP, 80, 5004, PublishMode.INGRESS, List.of("eth7"));
     Service lost =
         swarm.service(TestSwarm.spec("lost", "backend").withEndpoint(EndpointSpec.publish(port)));

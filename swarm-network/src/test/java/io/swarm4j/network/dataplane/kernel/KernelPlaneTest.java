@@ -131,7 +131,7 @@ class KernelPlaneTest {
   }
 
   @Test
-  void devicesThatAreLeftWithAnotherPortAreMadeAnew() throws Exception {
+  void vxlanDevicesAreRecreatedWhenThePortChanges() throws Exception {
     for (int host = 0; host < 2; host++) {
       KernelConfig usual = config(2, host, List.of(A, B));
       apply(
@@ -522,7 +522,7 @@ class KernelPlaneTest {
   }
 
   @Test
-  void anotherPlaneTakesOverWhatIsThere() throws Exception {
+  void newDataPlaneTakesOverTheExistingKernelState() throws Exception {
     serve(2, A, B);
     planes.set(0, plane(1));
     apply(0, config(3, 0, List.of(B)));
@@ -563,7 +563,7 @@ class KernelPlaneTest {
   }
 
   @Test
-  void whatOthersHaveChangedIsFoundAndRepaired() throws Exception {
+  void externalChangesToRulesAndNeighboursAreDetectedAndRepaired() throws Exception {
     serve(2, A, B);
     hosts.run("h1", "nft", "delete", "element", "ip", "swarm4j", "published", "{ 6 . 8080 }");
     hosts.run("h1", "ip", "neigh", "del", B.toString(), "dev", "s4jx4097");
@@ -578,7 +578,7 @@ class KernelPlaneTest {
   }
 
   @Test
-  void whoeverIsOffItsBridgeIsFoundAndPutBack() throws Exception {
+  void detachedDevicesAndBrokenBridgesAreDetectedAndRepaired() throws Exception {
     serve(2, A, B);
     hosts.run("h1", "ip", "link", "set", "s4jx4097", "nomaster");
     assertThat(diagnose(0, false))

@@ -70,7 +70,7 @@ class KernelPlannerTest {
   }
 
   @Test
-  void itAgreesWithWhatIsWorkedOutAnewAfterEveryStep() {
+  void incrementalPlanEqualsAFreshPlanAfterEveryStep() {
     swarm.ingress();
     swarm.overlay("front");
     swarm.network(NetworkSpecBuilder.builder().name("back").ipv6(true).build());
@@ -145,7 +145,7 @@ class KernelPlannerTest {
   }
 
   @Test
-  void whatAChangeDoesNotConcernStaysTheSameObject() {
+  void partsOfTheConfigUnaffectedByAChangeAreReused() {
     swarm.overlay("front");
     Node node = swarm.node("m1", "10.77.0.1");
     Service web = swarm.service(TestSwarm.spec("web", "front"));
@@ -171,7 +171,7 @@ class KernelPlannerTest {
   }
 
   @Test
-  void anOverlayWithIpv6TellsWhoHasBothAddresses() {
+  void dualStackOverlayPairsEachRemoteAddressWithItsIpv4Address() {
     swarm.network(NetworkSpecBuilder.builder().name("dual").ipv6(true).build());
     Node here = swarm.node("m1", "10.77.0.1");
     Node there = swarm.node("m2", "10.77.0.2");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ListDifferenceTest {
   @Test
-  void namesWhatIsInOneListOnlyWhereverItStands() {
+  void findsElementsThatAreInOnlyOneListAtAnyPosition() {
     Random random = new Random(1);
     for (int i = 0; i < 2_000; i++) {
       List<Integer> before = some(random);

@@ -74,7 +74,7 @@ class NatTableTest {
   }
 
   @Test
-  void aVirtualAddressThatNobodyServesIsRefused() {
+  void virtualAddressWithoutBackendsIsListedAsUnserved() {
     assertThat(serving(0).elements()).isEqualTo(Map.of("unserved", Map.of("10.0.9.2", "")));
   }
 
@@ -104,7 +104,7 @@ class NatTableTest {
   }
 
   @Test
-  void whoLeavesAnOverlayByIpv6IsMaskedWithoutAnyPublishedPort() {
+  void ipv6TrafficLeavingAnOverlayIsMasqueradedWithoutPublishedPorts() {
     Overlay overlay =
         new Overlay(
             4097,
@@ -158,7 +158,7 @@ class NatTableTest {
   }
 
   @Test
-  void whatNftListsIsReadBack() {
+  void nftListingIsParsedIntoItsElements() {
     Map<String, Map<String, String>> elements =
         NftListing.read(
             """

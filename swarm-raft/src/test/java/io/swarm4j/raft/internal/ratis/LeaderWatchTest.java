@@ -58,7 +58,7 @@ class LeaderWatchTest {
   }
 
   @Test
-  void itStandsForElectionOnceThePortOfTheLeaderRefuses() throws IOException {
+  void followerStartsAnElectionWhenTheLeadersPortRefusesConnections() throws IOException {
     port.close();
     watch.onStreamClosed();
     time.settle();

@@ -33,7 +33,7 @@ class OpenConnectionsTest {
   }
 
   @Test
-  void aBrokenConnectionIsOpenedAnewUntilItHolds() {
+  void brokenConnectionIsReopenedUntilItWorks() {
     wires.down.add("b");
     time.advance(Duration.ofSeconds(2));
 

@@ -18,7 +18,7 @@ class QuietLoggersTest {
   }
 
   @Test
-  void ratisTellsErrorsOnlyUnlessTheHostWantsMore() {
+  void ratisLogsOnlyErrorsUnlessTheApplicationSetsALevel() {
     ratis.setLevel(null);
     QuietLoggers.set();
     assertThat(LoggerFactory.getLogger("org.apache.ratis.server").isErrorEnabled()).isTrue();
@@ -30,7 +30,7 @@ class QuietLoggersTest {
   }
 
   @Test
-  void eachStartQuietsALogThatTheHostHasSetUpAnew() {
+  void eachStartQuietsRatisAgainAfterLoggingWasReconfigured() {
     HostGuard.install();
     ratis.setLevel(null);
 

@@ -41,7 +41,7 @@ class BacklogTest {
   }
 
   @Test
-  void whatClientsHaveTakenNoLongerCounts() {
+  void bytesThatClientsHaveReadNoLongerCountTowardsTheLimit() {
     StalledClient paused = ask("acme", 50_000);
     for (int i = 0; i < 20; i++) {
       StalledClient reading = ask("bolt", LIMIT / 2);
@@ -52,7 +52,7 @@ class BacklogTest {
   }
 
   @Test
-  void oneAnswerMayExceedTheBound() {
+  void singleResponseMayExceedTheLimit() {
     assertThat(ask("acme", 2 * LIMIT).aborted).isNotDone();
   }
 

@@ -26,7 +26,7 @@ class EventHubTest {
   }
 
   @Test
-  void afterAGapStreamsAreCutOffAndNewOnesHear() throws Exception {
+  void gapAbortsOpenStreamsAndNewStreamsReceiveEvents() throws Exception {
     BlockingQueue<String> before = new LinkedBlockingQueue<>();
     BlockingQueue<String> after = new LinkedBlockingQueue<>();
     try (Swarm swarm = Swarm.builder().network(false).start();

@@ -110,7 +110,7 @@ class AddressSelectionTest {
   }
 
   @Test
-  void whatWasNamedLastCounts() {
+  void mostRecentlySpecifiedAdvertiseAddressWins() {
     AddressSelection joined = join(advertise("10.0.0.1"), "203.0.113.1", null);
     AddressSelection changed = restart(joined, advertise("10.0.0.11"));
 
@@ -121,7 +121,7 @@ class AddressSelectionTest {
   }
 
   @Test
-  void aNewListenAddressTakesAnAdvertisedOneOfTheHostAlongButNoTranslatedOne() {
+  void newListenAddressReplacesALocalAdvertiseAddressButNotANatAddress() {
     AddressSelection own = join(NONE, "10.0.0.1", null);
     AddressSelection translated = join(NONE, "203.0.113.1", null);
     NodeAddresses listen = new NodeAddresses(HostPort.parse("10.0.0.11"), null, null);
@@ -140,7 +140,7 @@ class AddressSelectionTest {
   }
 
   @Test
-  void whatAnEarlierVersionHasStoredCountsUntilASettingSaysOtherwise() {
+  void addressStoredByAnEarlierVersionIsUsedUntilASettingOverridesIt() {
     AddressSelection earlier = read("listen=0.0.0.0:2377\nadvertise=10.0.0.5:0\ndata=\n");
     AddressSelection chosen = read("listen=0.0.0.0:2377\nadvertise=\ndata=\n").foundAt("10.0.0.1");
     host = host("eth0=10.0.0.1", "eth0=10.0.0.150");

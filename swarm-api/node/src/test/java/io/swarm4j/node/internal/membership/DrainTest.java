@@ -82,7 +82,7 @@ class DrainTest {
 
   @Test
   @Timeout(120)
-  void itDoesNotWaitForTasksThatOnlyItMayRun() {
+  void drainDoesNotWaitForTasksThatNoOtherNodeMayRun() {
     swarm.services().create(TestNodes.idle("db", 2).withConstraint("node.hostname==w1"));
     swarm.services().create(TestNodes.idle("web", 4));
     swarm.services().awaitConverged("db", LIMIT);
@@ -97,7 +97,7 @@ class DrainTest {
   }
 
   @Test
-  void itIsActiveWhenItIsBackThoughItHadToAskTwice() {
+  void nodeThatDrainedItselfTwiceIsActiveAfterARestart() {
     worker.drain(LIMIT);
     worker.drain(LIMIT);
     assertThat(swarm.nodes().get("w1").spec().labels()).containsKey(Departures.STOPPED);
@@ -110,7 +110,7 @@ class DrainTest {
   }
 
   @Test
-  void itIsActiveWhenItIsBackThoughItNeverHeardThatItWasDrained() {
+  void nodeIsActiveAfterARestartEvenIfTheDrainResponseWasLost() {
     String address = manager.address();
     manager.close();
     assertThatThrownBy(() -> worker.drain(LIMIT)).isInstanceOf(UnavailableException.class);
@@ -127,7 +127,7 @@ class DrainTest {
   }
 
   @Test
-  void oneThatAnOperatorHasDrainedStaysSo() {
+  void nodeDrainedByAnOperatorStaysDrainedAfterARestart() {
     swarm.nodes().availability("w1", Availability.DRAIN);
 
     worker.drain(LIMIT);
@@ -143,7 +143,7 @@ class DrainTest {
   }
 
   @Test
-  void oneWhoseTasksNobodyCouldTakeKeepsThem() {
+  void nodeKeepsItsTasksAndStaysActiveIfNoOtherNodeCanTakeThem() {
     swarm.nodes().availability("w1", Availability.PAUSE);
     swarm.services().create(TestNodes.idle("web", 1));
     swarm.services().awaitConverged("web", LIMIT);

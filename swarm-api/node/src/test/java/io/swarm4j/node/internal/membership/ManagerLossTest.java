@@ -14,7 +14,7 @@ class ManagerLossTest {
   }
 
   @Test
-  void whoeverLeavesAMajorityBehindIsNotWarnedOfItsLoss() {
+  void warningMentionsTheQuorumOnlyIfNoMajorityWouldRemain() {
     assertThat(new ManagerLoss(3, 2).toString()).contains("Demote").doesNotContain("quorum");
     assertThat(new ManagerLoss(3, 1).toString()).contains("leaves 1 managers out of 3", "quorum");
   }

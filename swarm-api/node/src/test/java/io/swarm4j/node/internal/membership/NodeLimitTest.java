@@ -16,14 +16,14 @@ class NodeLimitTest {
   }
 
   @Test
-  void aNodeTooManyForTheHeapIsToldTheLimitAndTheRemedy() {
+  void errorForTooManyNodesForTheHeapNamesTheLimitAndTheRemedy() {
     assertThatThrownBy(() -> new NodeLimit(128 * MIB, () -> 20_000).requireRoom(512))
         .isInstanceOf(ConflictException.class)
         .hasMessageContainingAll("has 512 nodes", "heap of 128 MiB", "-Xmx");
   }
 
   @Test
-  void aNodeTooManyForTheOpenFilesIsToldTheLimitAndTheRemedy() {
+  void errorForTooManyNodesForTheOpenFilesNamesTheLimitAndTheRemedy() {
     assertThatThrownBy(() -> new NodeLimit(1024 * MIB, () -> 1024).requireRoom(512))
         .isInstanceOf(ConflictException.class)
         .hasMessageContainingAll("has 512 nodes", "1024 open files", "ulimit -n");

@@ -103,7 +103,7 @@ class RenewalTest {
 
   /** This happens to a node that was stopped while it was being promoted. */
   @Test
-  void whatWasAskedForBeforeTheStartIsNotPutOff() {
+  void renewalRequestedBeforeTheStartIsNotPostponed() {
     Renewal other =
         new Renewal(own, this::issue, loop, time.newChance(), (fresh, group) -> renewed.add(null));
     other.soon();

@@ -147,7 +147,7 @@ class NetworkStatePublisherTest extends PublishedStore {
   }
 
   @Test
-  void whatItKnowsLeadsToTheSameEndpointsAndHoldsNothingElse() {
+  void workerStateYieldsTheSameEndpointsAndOmitsUnrelatedData() {
     Service shop = service("shop", front, 8080);
     Task first = task(shop, there, front);
     task(shop, here, front);
@@ -191,7 +191,7 @@ class NetworkStatePublisherTest extends PublishedStore {
   }
 
   @Test
-  void aWorkerInUserSpaceIsToldOnceOthersReachItsMachine() {
+  void userSpaceWorkerReceivesTheStateOnlyOnceItHasARelay() {
     write(
         tx ->
             tx.put(
@@ -212,7 +212,7 @@ class NetworkStatePublisherTest extends PublishedStore {
   }
 
   @Test
-  void anotherManagerStartsAfreshAndWatchersAreToldOfIt() {
+  void reconnectResendsTheStateAndNotifiesWatchersOfTheGap() {
     service("shop", front, 8080);
     List<Long> lost = new ArrayList<>();
     worker.feed().watch(worker.view().revision(), change -> true, Runnable::run, onlyLost(lost));
@@ -270,8 +270,7 @@ class NetworkStatePublisherTest extends PublishedStore {
   }
 
   @Test
-  void aNodeThatIsKilledBeginsWithWhatItKnewUntilAManagerAnswers(@TempDir Path folder)
-      throws Exception {
+  void restartedNodeUsesItsSavedStateUntilAManagerAnswers(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("state");
     NodeTls.Source key = newKey();
     task(service("shop", front, 8080), here, front);
@@ -289,7 +288,8 @@ class NetworkStatePublisherTest extends PublishedStore {
   }
 
   @Test
-  void whatANodeHasSavedIsOfNoUseWithoutItsKeyOrDamaged(@TempDir Path folder) throws Exception {
+  void savedStateIsEncryptedAndIgnoredIfDamagedOrTheKeyDiffers(@TempDir Path folder)
+      throws Exception {
     Path file = folder.resolve("state");
     NodeTls.Source key = newKey();
     task(service("shop", front, 8080), here, front);
@@ -316,7 +316,7 @@ class NetworkStatePublisherTest extends PublishedStore {
   }
 
   @Test
-  void aDemotedManagerUsesWhatItsNewSessionHasBroughtBeforeItsOwnStateEnded() throws Exception {
+  void demotedManagerUsesTheStateThatItsNewSessionAlreadyDelivered() throws Exception {
     AutoCloseable following = worker.follow(store, outOfTheGroup -> {});
     service("shop", front, 8080);
     session.connect();

@@ -115,7 +115,7 @@ class NetworkSubscriptionTest extends PublishedStore {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anUpdateOfAPublishedServiceSendsWhatDiffersInItsTasks(boolean resumable) {
+  void updateOfAPublishedServiceSendsOnlyTaskDeltas(boolean resumable) {
     List<Node> nodes = nodes(2);
     Service shop = service("shop", back, 8080);
     IntStream.range(0, 10).forEach(slot -> task(shop, nodes.get(1), back));
@@ -181,7 +181,7 @@ class NetworkSubscriptionTest extends PublishedStore {
   }
 
   @Test
-  void anElectionCostsNoObjects() {
+  void noObjectsAreResentToWorkersAfterAnElection() {
     List<Node> nodes = nodes(20);
     task(service("shop", back, 8080), nodes.get(0), back);
     List<Worker> workers = connect(nodes);

@@ -45,7 +45,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void aCertificateSaysWhoTheNodeIs() {
+  void certificateIdentifiesItsNode() {
     List<X509Certificate> chain = issue(authority);
 
     assertThat(trust.identify(chain, time.now())).isEqualTo(NODE);
@@ -123,7 +123,7 @@ class CertificateAuthorityTest {
   }
 
   @Test
-  void whatTheNewRootSignsIsBelievedByWayOfTheOld() {
+  void certificateFromACrossSignedRootIsTrustedUnderTheOldAndNewRoots() {
     CertificateAuthority next = CertificateAuthority.create(time);
     X509Certificate cross = authority.crossSign(next.root());
     CertificateAuthority rotating =

@@ -177,7 +177,7 @@ class RelayTest {
   }
 
   @Test
-  void allThatIsSaidArrivesInBothDirectionsAndEachEndsByItself() throws Exception {
+  void allBytesArriveInBothDirectionsAndHalfCloseIsRelayed() throws Exception {
     byte[] said = new byte[3_000_000];
     new Random(1).nextBytes(said);
     Socket client = call();
@@ -217,7 +217,7 @@ class RelayTest {
   }
 
   @Test
-  void aNodeIsHeardUnderRenewedCredentialsOnceItsFirstOnesAreVoid() throws Exception {
+  void relayAcceptsRenewedCredentialsAfterTheAuthorityIsReplaced() throws Exception {
     call();
     program.accept().close();
     CertificateAuthority next = CertificateAuthority.create(time);

@@ -40,7 +40,7 @@ class BatchingExecutorTest {
   }
 
   @Test
-  void whatComesLaterIsDoneLater() {
+  void taskSubmittedAfterABatchRunsInALaterBatch() {
     add(1);
     time.advance(SOON);
     add(2);

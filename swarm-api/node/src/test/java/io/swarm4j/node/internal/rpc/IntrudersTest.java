@@ -166,7 +166,7 @@ class IntrudersTest {
   }
 
   @Test
-  void aTokenThatWasRotatedIsVoid() {
+  void joinTokenIsRefusedAfterItsRotation() {
     String old = manager.joinToken(NodeRole.WORKER);
     String fresh = manager.rotateJoinToken(NodeRole.WORKER, null);
 
@@ -175,7 +175,7 @@ class IntrudersTest {
   }
 
   @Test
-  void anExpiredTokenSaysWhen() {
+  void errorForAnExpiredTokenNamesTheExpiryTime() {
     Instant past = Instant.parse("2020-01-01T00:00:00Z");
 
     try {
@@ -371,7 +371,7 @@ class IntrudersTest {
   }
 
   @Test
-  void peersThatSayNothingOrNextToNothingAreHungUpOn() throws Exception {
+  void silentAndVerySlowPeersAreDisconnected() throws Exception {
     Socket silent = socket();
     Socket loris = socket();
     OutputStream drip = loris.getOutputStream();
@@ -399,7 +399,7 @@ class IntrudersTest {
   }
 
   @Test
-  void joiningAServerWithoutTlsSaysSo() throws Exception {
+  void joiningAServerWithoutTlsFailsWithAClearMessage() throws Exception {
     try (ServerSocket plain = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread server =
           new Thread(
@@ -671,7 +671,7 @@ class IntrudersTest {
    * resume one.
    */
   @Test
-  void aManagerThatWasRemovedDoesNotComeBackByAnOldSession() throws Exception {
+  void removedManagerCannotResumeAnOldTlsSession() throws Exception {
     CertificateAuthority own = SwarmAuthority.signer(authority(), time);
     NodeCredentials credentials =
         credentials(own, identity(manager.id(), NodeRole.MANAGER), Duration.ofDays(1));

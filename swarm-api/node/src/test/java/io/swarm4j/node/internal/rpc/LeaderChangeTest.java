@@ -87,7 +87,7 @@ class LeaderChangeTest {
   }
 
   @Test
-  void aCallGoesOnWhenAnotherManagerLeadsInTheEnd() {
+  void delayedCallIsReleasedWhenAnotherManagerBecomesLeader() {
     CompletableFuture<@Nullable Void> call = early.decided().toCompletableFuture();
     time.settle();
 
@@ -135,7 +135,7 @@ class LeaderChangeTest {
   }
 
   @Test
-  void aLeaderThatMayHaveBeenReplacedAnswersNobodyUntilItIsConfirmed() {
+  void possiblyReplacedLeaderServesNoReadsUntilItIsConfirmed() {
     AtomicBoolean confirmed = new AtomicBoolean();
     ReadBarrier catchingUp =
         new ReadBarrier(

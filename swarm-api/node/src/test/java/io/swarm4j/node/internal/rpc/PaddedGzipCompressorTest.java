@@ -33,7 +33,7 @@ class PaddedGzipCompressorTest {
   }
 
   @Test
-  void itsFirstBytesTellNothing() throws IOException {
+  void leadingBytesDoNotDependOnTheMessage() throws IOException {
     assertThat(Arrays.copyOf(veiled("one secret"), LOGGED))
         .isEqualTo(Arrays.copyOf(veiled("another one"), LOGGED));
   }

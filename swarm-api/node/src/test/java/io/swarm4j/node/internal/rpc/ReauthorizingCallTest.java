@@ -28,7 +28,7 @@ class ReauthorizingCallTest {
               });
 
   @Test
-  void aCallGoesOnWhileItIsPermitted() {
+  void permittedCallPassesMessagesInBothDirections() {
     listener.onMessage("one");
     call.sendMessage("answer");
 
@@ -38,7 +38,7 @@ class ReauthorizingCallTest {
   }
 
   @Test
-  void aCallerThatLosesItsRightIsNotHeardAnyMore() {
+  void messagesFromACallerAreDroppedOnceItsPermissionIsRevoked() {
     verdict.set(Status.PERMISSION_DENIED);
 
     listener.onMessage("one");
@@ -49,7 +49,7 @@ class ReauthorizingCallTest {
   }
 
   @Test
-  void aCallerThatLosesItsRightIsToldNothingMore() {
+  void nothingIsSentToACallerOnceItsPermissionIsRevoked() {
     verdict.set(Status.PERMISSION_DENIED);
 
     call.sendMessage("secret");

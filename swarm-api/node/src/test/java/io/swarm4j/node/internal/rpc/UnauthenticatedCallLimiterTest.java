@@ -68,7 +68,7 @@ class UnauthenticatedCallLimiterTest {
   }
 
   @Test
-  void anAnswerMayTakeItsTime() {
+  void callIsNotTimedOutOnceItsRequestHasArrived() {
     RecordedCall call = new RecordedCall(JOIN);
     begin(call).onMessage("let me in");
 
@@ -91,7 +91,7 @@ class UnauthenticatedCallLimiterTest {
   }
 
   @Test
-  void thoseWhoDoNotFinishKeepNobodyOutForLong() {
+  void unfinishedCallsBlockNewCallsOnlyTemporarily() {
     List<RecordedCall> many = new ArrayList<>();
     for (int i = 0; i < 256; i++) {
       RecordedCall call = new RecordedCall(JOIN);
@@ -111,7 +111,7 @@ class UnauthenticatedCallLimiterTest {
   }
 
   @Test
-  void membersAreNotHeldShort() {
+  void callsOfMembersGetNoDeadline() {
     RecordedCall call = new RecordedCall(NodeProtocol.RENEW.getFullMethodName());
     begin(call);
 
