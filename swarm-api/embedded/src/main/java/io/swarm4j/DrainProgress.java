@@ -51,7 +51,7 @@ public record DrainProgress(
     return isDone()
         ? count
         : Stream.concat(
-                Stream.of(count + ", " + Sentences.rest(until)),
+                Stream.of(count + ", " + Sentences.drainDeadline(until)),
                 remaining.stream().map(LeavingTask::toString))
             .collect(Collectors.joining("; "));
   }

@@ -80,7 +80,7 @@ class ArchitectureTest {
                     "com.github.dockerjava..",
                     "org.apache.ratis..",
                     "org.snakeyaml..")),
-        Rules.fewClassesLookBeyondAScope(),
+        Rules.onlyListedClassesAccessAllScopes(),
 
         // Stored types
         Rules.storedTypesAreWrittenDown(),
@@ -88,6 +88,6 @@ class ArchitectureTest {
 
         // Determinism, and respect for the host JVM
         Rules.timeThreadsAndChanceComeFromOnePackage(),
-        Rules.theEngineIsAGuest());
+        Rules.engineLeavesTheJvmToItsHost());
   }
 }

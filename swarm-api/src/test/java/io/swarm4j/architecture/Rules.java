@@ -123,7 +123,7 @@ final class Rules {
         .because("the same code runs in production and in the simulator; io.swarm4j.time has them");
   }
 
-  static ArchRule theEngineIsAGuest() {
+  static ArchRule engineLeavesTheJvmToItsHost() {
     return classes()
         .that()
         .resideOutsideOfPackages(
@@ -229,15 +229,15 @@ final class Rules {
    * Allows only the listed classes to access the state of all scopes, because that state must never
    * reach a tenant.
    */
-  static ArchRule fewClassesLookBeyondAScope() {
+  static ArchRule onlyListedClassesAccessAllScopes() {
     return CompositeArchRule.of(
             onlyCall(
-                "RequestReceipts|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|StoryPlatform|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
+                "RequestReceipts|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
                 Confinement.class,
                 "whole"))
         .and(
             onlyCall(
-                "Host|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|StoryPlatform",
+                "Host|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|ScenarioApplication",
                 Host.class,
                 "whole"))
         .because("a new caller needs a review, and a row in ScopeWalkTest");

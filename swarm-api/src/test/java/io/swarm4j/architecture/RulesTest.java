@@ -53,7 +53,7 @@ class RulesTest {
 
   @Test
   void endingTheJvmIsFound() {
-    assertThat(violations(Rules.theEngineIsAGuest(), Offender.Host.class)).hasSize(4);
+    assertThat(violations(Rules.engineLeavesTheJvmToItsHost(), Offender.Host.class)).hasSize(4);
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.swarm4j.model;
 
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -199,7 +199,7 @@ public final class LabelReader {
   }
 
   private String suggestion(String label) {
-    return Nearest.setting(
+    return NameSuggestions.setting(
             label.substring(prefix.length()),
             known.stream().map(each -> each.substring(prefix.length())).toList())
         .map(name -> "; did you mean " + prefix + name + "?")

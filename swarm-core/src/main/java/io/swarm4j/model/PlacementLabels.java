@@ -1,7 +1,7 @@
 package io.swarm4j.model;
 
 import io.swarm4j.model.Affinity.Kind;
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,7 +50,7 @@ public final class PlacementLabels {
   private PlacementLabels() {}
 
   private static String suggestion(String key) {
-    return Nearest.setting(
+    return NameSuggestions.setting(
             key.substring(PREFIX.length()),
             ALL.stream().map(each -> each.substring(PREFIX.length())).toList())
         .map(name -> "; did you mean " + PREFIX + name + "?")

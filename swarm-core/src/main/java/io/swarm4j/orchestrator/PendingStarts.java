@@ -180,7 +180,7 @@ final class PendingStarts {
     return FenceGate.mayHold(tx, old)
         || (node != null
             && !old.state().isTerminal()
-            && isInReach(node)
+            && isReachable(node)
             && !old.status().isStopping());
   }
 
@@ -197,7 +197,7 @@ final class PendingStarts {
     return task.nodeId() == null ? null : tx.node(task.nodeId());
   }
 
-  private static boolean isInReach(Node node) {
+  private static boolean isReachable(Node node) {
     return node.status().state() != Node.NodeState.DOWN;
   }
 
@@ -284,7 +284,7 @@ final class PendingStarts {
   private void giveUp(Transaction tx, TaskId predecessor) {
     Task task = tx.task(predecessor);
     Node node = task == null ? null : nodeOf(tx, task);
-    if (task != null && node != null && !isInReach(node) && isAwaitedThere(tx, task)) {
+    if (task != null && node != null && !isReachable(node) && isAwaitedThere(tx, task)) {
       giveUpLater(tx, predecessor);
     } else {
       ended(predecessor, tx);

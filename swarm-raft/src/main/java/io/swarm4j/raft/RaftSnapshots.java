@@ -243,7 +243,7 @@ final class RaftSnapshots implements AutoCloseable {
     earlyThreshold = Math.max(after / EARLY_THRESHOLD_DIVISOR, size / EARLY_SIZE_DIVISOR);
   }
 
-  private void rest(Duration taken) {
+  private void postponeEarlySnapshot(Duration taken) {
     Duration share = taken.multipliedBy(EARLY_INTERVAL_FACTOR);
     nextEarlySnapshot =
         clock.get().plus(share.compareTo(EARLY_MIN_INTERVAL) > 0 ? share : EARLY_MIN_INTERVAL);
@@ -306,7 +306,7 @@ final class RaftSnapshots implements AutoCloseable {
           failed);
     } finally {
       synchronized (this) {
-        rest(Duration.between(begun, clock.get()));
+        postponeEarlySnapshot(Duration.between(begun, clock.get()));
         writing = false;
         notifyAll();
       }

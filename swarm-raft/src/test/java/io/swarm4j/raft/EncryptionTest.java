@@ -43,7 +43,7 @@ class EncryptionTest {
   @Feature("O16")
   void noByteOfAWrittenSecretIsOnAnyDiskInClear() throws Exception {
     group.snapshotAfter(4_000).found("a", "b", "c");
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     for (int i = 0; i < 60; i++) {
       leader.writeAndAwait(SECRET + "-" + i);
     }
@@ -69,7 +69,7 @@ class EncryptionTest {
   @Test
   void theDataKeyIsRotatedWhileTheGroupWorks() throws Exception {
     group.snapshotAfter(4_000).found("a", "b", "c");
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     leader.writeAndAwait("before");
 
     leader.log.rotateKeys().toCompletableFuture().get(60, TimeUnit.SECONDS);
@@ -77,7 +77,7 @@ class EncryptionTest {
     group.awaitOnAll("after");
     String restarted = group.follower().id();
     group.stop(restarted);
-    TestManager again = group.restart(restarted);
+    TestRaftMember again = group.restart(restarted);
 
     again.await("all that was written", copy -> copy.has("before") && copy.has("after"));
     assertThat(group.all()).allMatch(manager -> ringOnDisk(manager).newest() == 2);
@@ -86,7 +86,7 @@ class EncryptionTest {
   @Test
   void anOldKeyIsForgottenOnceNoEntryNeedsIt() throws Exception {
     group.snapshotAfter(4_000).found("a");
-    TestManager manager = group.awaitLeader();
+    TestRaftMember manager = group.awaitLeader();
     manager.writeAndAwait("before");
     manager.log.rotateKeys().toCompletableFuture().get(60, TimeUnit.SECONDS);
 
@@ -96,7 +96,7 @@ class EncryptionTest {
 
     assertThat(ringOnDisk(manager).numbers()).containsExactly(2);
     group.stop("a");
-    TestManager again = group.restart("a");
+    TestRaftMember again = group.restart("a");
     again.await("all that was written", copy -> copy.has("before") && copy.has("after-0"));
   }
 
@@ -107,18 +107,18 @@ class EncryptionTest {
     group.awaitOnAll("before");
     String late = group.follower().id();
     group.stop(late);
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     leader.log.rotateKeys().toCompletableFuture().get(60, TimeUnit.SECONDS);
     for (int i = 0; i < 200; i++) {
       leader.writeAndAwait("after-" + i);
     }
 
-    TestManager again = group.restart(late);
+    TestRaftMember again = group.restart(late);
 
     again.await("all that was written", copy -> copy.has("after-199"));
   }
 
-  private KeyRing ringOnDisk(TestManager manager) {
+  private KeyRing ringOnDisk(TestRaftMember manager) {
     return KeyVault.open(directory.resolve(manager.id()), null).ring();
   }
 }

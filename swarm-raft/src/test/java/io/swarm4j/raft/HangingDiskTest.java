@@ -29,7 +29,7 @@ class HangingDiskTest {
     group.close();
   }
 
-  private TestManager found(String... ids) throws Exception {
+  private TestRaftMember found(String... ids) throws Exception {
     group = new TestGroup(directory).timing(RaftTiming.IN_PROCESS).found(ids);
     group.awaitLeader().writeAndAwait("before");
     group.awaitOnAll("before");
@@ -38,7 +38,7 @@ class HangingDiskTest {
 
   @Test
   void theLeaderGivesWayAndCatchesUpWhenItsDiskAnswers() throws Exception {
-    TestManager stalled = found("a", "b", "c");
+    TestRaftMember stalled = found("a", "b", "c");
     disk.hang(stalled.id());
     var unused = stalled.write("held-up");
 
@@ -54,7 +54,7 @@ class HangingDiskTest {
 
   @Test
   void theOnlyManagerKeepsTheLeadAndCompletesItsWrite() throws Exception {
-    TestManager stalled = found("a");
+    TestRaftMember stalled = found("a");
     disk.hang(stalled.id());
     CompletableFuture<Void> write = stalled.write("held-up").toCompletableFuture();
     stalled.await("the trouble", one -> one.log.trouble().isPresent());

@@ -14,21 +14,21 @@ class JvmRaftLogsTest {
   private static final List<String> ALL = List.of("m1", "m2", "m3");
 
   @TempDir Path directory;
-  private List<TestManager> managers = List.of();
+  private List<TestRaftMember> managers = List.of();
 
   private void describe(List<String> names) {
     managers =
         new JvmRaftLogs()
-            .of(directory, names, new RealTime()).stream().map(TestManager::new).toList();
+            .of(directory, names, new RealTime()).stream().map(TestRaftMember::new).toList();
   }
 
   private void startFirst(int count) {
     describe(ALL);
-    managers.subList(0, count).forEach(TestManager::open);
+    managers.subList(0, count).forEach(TestRaftMember::open);
   }
 
   private void awaitGroup(int count) throws Exception {
-    for (TestManager manager : managers.subList(0, count)) {
+    for (TestRaftMember manager : managers.subList(0, count)) {
       manager.await("the first entry", copy -> copy.newestTerm() > 0);
     }
   }
@@ -64,7 +64,7 @@ class JvmRaftLogsTest {
     stop();
 
     describe(List.of("m2", "m3"));
-    managers.forEach(TestManager::open);
+    managers.forEach(TestRaftMember::open);
     awaitGroup(2);
   }
 }

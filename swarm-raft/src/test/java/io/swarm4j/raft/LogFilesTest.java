@@ -92,8 +92,8 @@ class LogFilesTest {
     }
   }
 
-  private TestManager open() {
-    return new TestManager(options.withDirectory(own).withKeys(KeyVault.open(own, null))).open();
+  private TestRaftMember open() {
+    return new TestRaftMember(options.withDirectory(own).withKeys(KeyVault.open(own, null))).open();
   }
 
   private View migrated() {
@@ -186,7 +186,7 @@ class LogFilesTest {
     compact("a");
     Files.createFile(folder.resolve("current/log_inprogress_" + (plan("a").lastIndex() + 1)));
 
-    try (TestManager manager = open()) {
+    try (TestRaftMember manager = open()) {
       assertThat(manager.has("confirmed")).isTrue();
     }
   }
@@ -217,7 +217,7 @@ class LogFilesTest {
     Files.move(folder.resolve("sm"), folder.resolve("sm.tmp20260101-000000_000"));
 
     assertThat(plan("a").state().services()).hasSize(2);
-    try (TestManager manager = open()) {
+    try (TestRaftMember manager = open()) {
       assertThat(manager.has("confirmed")).isTrue();
     }
   }
@@ -230,15 +230,15 @@ class LogFilesTest {
     RaftOptions restored =
         options.withGroup(group).withDirectory(own).withKeys(KeyVault.open(own, null));
     String missing;
-    try (TestManager manager = new TestManager(restored).open()) {
-      manager.await("leadership", TestManager::leads);
+    try (TestRaftMember manager = new TestRaftMember(restored).open()) {
+      manager.await("leadership", TestRaftMember::leads);
       missing = "the snapshot of revision " + manager.state().revision();
       manager.writeAndAwait("after");
     }
     delete(own, "*/sm");
 
     assertThatThrownBy(() -> plan("a")).hasMessageContaining(missing);
-    try (TestManager manager = new TestManager(restored).open()) {
+    try (TestRaftMember manager = new TestRaftMember(restored).open()) {
       manager.await("the failure", copy -> copy.failure() != null);
       assertThat(manager.failure()).hasMessageContaining(missing);
       assertThat(manager.leads()).isFalse();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MemberFailureTest {
   @TempDir private Path directory;
   private TestGroup group;
-  private TestManager leader;
+  private TestRaftMember leader;
 
   @BeforeEach
   void found() throws Exception {
@@ -41,12 +41,12 @@ class MemberFailureTest {
   }
 
   /** Adds a member that receives a snapshot encrypted with a key that it does not have. */
-  private TestManager joinAfterRotation(Supplier<KeyRing> keys) throws Exception {
+  private TestRaftMember joinAfterRotation(Supplier<KeyRing> keys) throws Exception {
     leader.log.rotateKeys().toCompletableFuture().get();
     for (int i = 1; group.hasEntriesOfTheBeginning("a"); i++) {
       leader.writeAndAwait("s" + i);
     }
-    TestManager newcomer = group.start(group.options("b").withMissingKeys(keys));
+    TestRaftMember newcomer = group.start(group.options("b").withMissingKeys(keys));
     var unused = leader.log.add("b");
     return newcomer;
   }
@@ -55,7 +55,7 @@ class MemberFailureTest {
   void missedKeysAreAskedForUntilTheyCome() throws Exception {
     AtomicInteger questions = new AtomicInteger();
 
-    TestManager newcomer =
+    TestRaftMember newcomer =
         joinAfterRotation(
             () -> {
               if (questions.incrementAndGet() < 3) {
@@ -71,7 +71,7 @@ class MemberFailureTest {
   @Test
   void aMemberThatWaitsForKeysCanBeClosed() throws Exception {
     CountDownLatch asked = new CountDownLatch(1);
-    TestManager newcomer =
+    TestRaftMember newcomer =
         joinAfterRotation(
             () -> {
               asked.countDown();
@@ -87,7 +87,7 @@ class MemberFailureTest {
 
   @Test
   void entryThatCannotBeAppliedFailsTheMemberAndItsReads() throws Exception {
-    TestManager newcomer =
+    TestRaftMember newcomer =
         joinAfterRotation(
             () -> {
               throw new IllegalStateException("the vault is gone");
@@ -112,7 +112,7 @@ class MemberFailureTest {
 
   @Test
   void aNewcomerThatRatisClosesIsOpenedAgainAndCanBeAdded() throws Exception {
-    TestManager newcomer = group.start(group.options("b"));
+    TestRaftMember newcomer = group.start(group.options("b"));
     RaftServer first = server("b");
 
     division("b").close();

@@ -39,25 +39,25 @@ class MembershipTest {
     stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
-  private static List<String> ids(TestManager manager) {
+  private static List<String> ids(TestRaftMember manager) {
     return manager.log.members().stream().map(RaftMember::id).toList();
   }
 
   @Test
   void aGroupGrowsFromOneToThreeAndSurvivesItsFounder() throws Exception {
     group.found("a");
-    TestManager founder = group.awaitLeader();
+    TestRaftMember founder = group.awaitLeader();
     founder.writeAndAwait("before");
 
     for (String joining : new String[] {"b", "c"}) {
-      TestManager manager = group.restart(joining);
+      TestRaftMember manager = group.restart(joining);
       await(founder.log.add(joining));
       manager.await("the state", copy -> copy.has("before"));
     }
     assertThat(ids(founder)).containsExactly("a", "b", "c");
 
     group.stop("a");
-    TestManager next = group.awaitLeader();
+    TestRaftMember next = group.awaitLeader();
     next.writeAndAwait("after");
     assertThat(next.has("before")).isTrue();
   }
@@ -65,7 +65,7 @@ class MembershipTest {
   @Test
   void managersThatComeAtTheSameTimeAllBecomeMembers() throws Exception {
     group.found("a");
-    TestManager founder = group.awaitLeader();
+    TestRaftMember founder = group.awaitLeader();
     group.restart("b");
     group.restart("c");
 
@@ -83,7 +83,7 @@ class MembershipTest {
     group.awaitLeader().writeAndAwait("before");
     group.awaitOnAll("before");
 
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     await(leader.log.remove(gone));
 
     assertThat(ids(leader)).hasSize(2).doesNotContain(gone);
@@ -94,7 +94,7 @@ class MembershipTest {
   @Test
   void aRemovalThatWouldCostTheQuorumIsRefusedWithTheNumbers() throws Exception {
     group.found("a", "b", "c");
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     leader.writeAndAwait("before");
     group.awaitOnAll("before");
     String down = group.follower().id();
@@ -122,7 +122,7 @@ class MembershipTest {
   @Test
   void theLastManagerIsNotRemoved() throws Exception {
     group.found("a");
-    TestManager only = group.awaitLeader();
+    TestRaftMember only = group.awaitLeader();
 
     assertThatThrownBy(() -> await(only.log.remove("a")))
         .cause()
@@ -144,7 +144,7 @@ class MembershipTest {
   @Test
   void addingAManagerThatIsNotRunningFailsAndTheGroupKeepsWorking() throws Exception {
     group.found("a");
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
 
     assertThatThrownBy(() -> await(leader.log.add("ghost")))
         .cause()
@@ -156,14 +156,14 @@ class MembershipTest {
   @Test
   void leadershipIsHandedOver() throws Exception {
     group.found("a", "b", "c");
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     leader.writeAndAwait("before");
     group.awaitOnAll("before");
-    TestManager heir = group.follower();
+    TestRaftMember heir = group.follower();
 
     await(leader.log.transferLeadership(heir.id()));
 
-    heir.await("leadership", TestManager::leads);
+    heir.await("leadership", TestRaftMember::leads);
     leader.await("its loss", copy -> !copy.leads());
     heir.writeAndAwait("after");
     assertThat(leader.log.leader()).contains(heir.id());
@@ -172,7 +172,7 @@ class MembershipTest {
   @Test
   void onlyTheLeaderChangesTheGroup() throws Exception {
     group.found("a", "b", "c");
-    TestManager follower = group.follower();
+    TestRaftMember follower = group.follower();
 
     assertThatThrownBy(() -> await(follower.log.add("d")))
         .cause()

@@ -43,12 +43,12 @@ class RaftLogTest {
   @Feature("C06")
   void leadersWritesAreReplicatedToEveryManager() throws Exception {
     group.found("a", "b", "c");
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     for (int i = 1; i <= 20; i++) {
       leader.writeAndAwait("s" + i);
     }
 
-    for (TestManager manager : group.all()) {
+    for (TestRaftMember manager : group.all()) {
       manager.await("all services", copy -> copy.state().revision() == 20);
       assertThat(manager.state().services()).isEqualTo(leader.state().services()).hasSize(20);
     }
@@ -74,10 +74,10 @@ class RaftLogTest {
       group.restart(id);
     }
 
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     assertThat(leader.has("web")).isTrue();
     leader.writeAndAwait("more");
-    for (TestManager manager : group.all()) {
+    for (TestRaftMember manager : group.all()) {
       manager.await("both services", copy -> copy.has("web") && copy.has("more"));
     }
   }
@@ -85,17 +85,17 @@ class RaftLogTest {
   @Test
   void lostLeaderIsReplacedAndCatchesUpAfterARestart() throws Exception {
     group.found("a", "b", "c");
-    TestManager first = group.awaitLeader();
+    TestRaftMember first = group.awaitLeader();
     first.writeAndAwait("before");
     group.awaitOnAll("before");
 
     group.stop(first.id());
-    TestManager second = group.awaitLeader();
+    TestRaftMember second = group.awaitLeader();
     second.writeAndAwait("meanwhile");
     group.awaitOnAll("meanwhile");
 
     assertThat(second.term()).isGreaterThan(first.term());
-    for (TestManager manager : group.all()) {
+    for (TestRaftMember manager : group.all()) {
       assertThat(manager.newestTerm()).as(manager.id()).isEqualTo(second.term());
     }
     assertThat(second.has("before")).isTrue();
@@ -107,13 +107,13 @@ class RaftLogTest {
   @Test
   void aLeaderThatIsCutOffLosesLeadershipAndItsUnconfirmedWrite() throws Exception {
     group.found("a", "b", "c");
-    TestManager cutOff = group.awaitLeader();
+    TestRaftMember cutOff = group.awaitLeader();
     cutOff.writeAndAwait("before");
     group.awaitOnAll("before");
 
     group.network.cut(cutOff.id());
     var unconfirmed = cutOff.write("lost").toCompletableFuture();
-    TestManager next = group.awaitLeader();
+    TestRaftMember next = group.awaitLeader();
     next.writeAndAwait("kept");
     cutOff.await("the loss of leadership", copy -> !copy.leads());
     assertThatThrownBy(unconfirmed::get).hasMessageContaining("not known");
@@ -127,12 +127,12 @@ class RaftLogTest {
   @Test
   void anEntryOfAnEarlierLeadershipIsRefused() throws Exception {
     group.found("a");
-    TestManager manager = group.awaitLeader();
+    TestRaftMember manager = group.awaitLeader();
     manager.writeAndAwait("before");
     var stale = manager.entry("stale");
     group.stop("a");
-    TestManager again = group.restart("a");
-    again.await("leadership", TestManager::leads);
+    TestRaftMember again = group.restart("a");
+    again.await("leadership", TestRaftMember::leads);
 
     assertThatThrownBy(() -> again.log.propose(stale).toCompletableFuture().get())
         .hasMessageContaining("does not lead in term " + stale.term());
@@ -142,7 +142,7 @@ class RaftLogTest {
   @Test
   void aBarrierOnAFollowerMeansThatItHasSeenAllThatWasConfirmed() throws Exception {
     group.found("a", "b", "c");
-    TestManager follower = group.follower();
+    TestRaftMember follower = group.follower();
     for (int i = 1; i <= 10; i++) {
       group.awaitLeader().writeAndAwait("s" + i);
       follower.log.barrier().toCompletableFuture().get();
@@ -152,7 +152,7 @@ class RaftLogTest {
 
   @Test
   void aLeaderThatIsCutOffAnswersNoBarrierThoughItHasAnsweredOneAtThatIndex() throws Exception {
-    TestManager leader = leaderOfPatientGroup("b", "c");
+    TestRaftMember leader = leaderOfPatientGroup("b", "c");
     leader.log.barrier().toCompletableFuture().get();
 
     group.network.cut("a");
@@ -178,7 +178,7 @@ class RaftLogTest {
   void barriersWriteNothing() throws Exception {
     leaderOfPatientGroup("b", "c");
     for (int i = 0; i < 50; i++) {
-      for (TestManager manager : group.all()) {
+      for (TestRaftMember manager : group.all()) {
         manager.log.barrier().toCompletableFuture().get();
       }
     }
@@ -189,9 +189,9 @@ class RaftLogTest {
   }
 
   /** Starts a group that manager a leads, with timeouts so long that it stays the leader. */
-  private TestManager leaderOfPatientGroup(String... followers) throws Exception {
+  private TestRaftMember leaderOfPatientGroup(String... followers) throws Exception {
     group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofMillis(50))).found("a");
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     for (String id : followers) {
       group.start(group.options(id));
       leader.log.add(id).toCompletableFuture().get();
@@ -201,7 +201,7 @@ class RaftLogTest {
     return leader;
   }
 
-  private static void assertNoMajority(TestManager manager) {
+  private static void assertNoMajority(TestRaftMember manager) {
     assertThatThrownBy(() -> manager.log.barrier().toCompletableFuture().get())
         .hasCauseInstanceOf(UnavailableException.class)
         .hasMessageContaining("a leader that a majority confirms");
@@ -210,13 +210,13 @@ class RaftLogTest {
   @Test
   void snapshotsReplaceTheEntriesThatTheyCover() throws Exception {
     group.snapshotAfter(6_000).found("a");
-    TestManager manager = group.awaitLeader();
+    TestRaftMember manager = group.awaitLeader();
     for (int i = 1; i <= 120; i++) {
       manager.writeAndAwait("s" + i);
     }
     group.stop("a");
 
-    TestManager again = group.restart("a");
+    TestRaftMember again = group.restart("a");
     again.await("all", copy -> copy.state().revision() == 120);
     assertThat(again.restored()).isEqualTo(1);
     assertThat(again.state().services()).isEqualTo(manager.state().services());
@@ -227,12 +227,12 @@ class RaftLogTest {
     group.snapshotAfter(6_000).found("a", "b", "c");
     String away = group.follower().id();
     group.stop(away);
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     for (int i = 1; i <= 150; i++) {
       leader.writeAndAwait("s" + i);
     }
 
-    TestManager back = group.restart(away);
+    TestRaftMember back = group.restart(away);
     back.await("all", copy -> copy.state().revision() == 150);
     assertThat(back.state().services()).isEqualTo(leader.state().services());
     assertThat(back.restored()).isPositive();
@@ -241,7 +241,7 @@ class RaftLogTest {
   @Test
   void nothingIsConfirmedOnceTheDirectoryIsDeleted() throws Exception {
     group.found("a");
-    TestManager manager = group.awaitLeader();
+    TestRaftMember manager = group.awaitLeader();
     manager.writeAndAwait("before");
 
     LocalFiles.deleteTree(directory.resolve("a"));
@@ -256,7 +256,7 @@ class RaftLogTest {
   @Test
   void oversizedEntryIsRefusedWithTheLimitAndTheGroupKeepsWorking() throws Exception {
     group.found("a", "b", "c");
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     leader.writeAndAwait("before");
     ServiceSpec large =
         ServiceSpec.of("large", "image").withLabels(Map.of("text", "x".repeat(9 << 20)));
@@ -271,7 +271,7 @@ class RaftLogTest {
     assertThatThrownBy(() -> leader.log.propose(entry).toCompletableFuture().get())
         .hasMessageContaining("the limit is 8323072 bytes");
 
-    TestManager next = group.awaitLeaderAfter(leader.term());
+    TestRaftMember next = group.awaitLeaderAfter(leader.term());
     next.writeAndAwait("after");
     group.awaitOnAll("after");
   }

@@ -49,7 +49,7 @@ class RecoveryTest {
 
   private void foundAndWrite(int services, String... ids) throws Exception {
     group.found(ids);
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     for (int i = 1; i <= services; i++) {
       leader.writeAndAwait("s" + i);
     }
@@ -76,15 +76,15 @@ class RecoveryTest {
     assertThat(plan.describe()).contains("revision 20", "20 services", "a, c");
     UUID fresh = RaftRecovery.forceNewGroup(plan, keysOf("b"), new RealTime());
 
-    TestManager survivor = group.start(group.options("b").withGroup(fresh));
-    survivor.await("leadership", TestManager::leads);
+    TestRaftMember survivor = group.start(group.options("b").withGroup(fresh));
+    survivor.await("leadership", TestRaftMember::leads);
     assertThat(survivor.state().services()).isEqualTo(before.services());
     assertThat(survivor.log.members()).containsExactly(new RaftMember("b", true, true));
     long epoch = survivor.state().revision();
     assertThat(epoch).isGreaterThan(before.revision() + 1_000_000_000);
     survivor.writeAndAwait("after");
 
-    TestManager old = group.restart("a");
+    TestRaftMember old = group.restart("a");
     survivor.writeAndAwait("more");
     assertThat(old.has("after")).isFalse();
     assertThat(survivor.leads()).isTrue();
@@ -117,7 +117,7 @@ class RecoveryTest {
     foundAndWrite(1, "a");
     stopAll();
     RecoveryPlan plan = RaftRecovery.plan(directory.resolve("a"), keysOf("a"));
-    group.restart("a").await("leadership", TestManager::leads);
+    group.restart("a").await("leadership", TestRaftMember::leads);
     group.get("a").writeAndAwait("later");
     stopAll();
 
@@ -138,8 +138,8 @@ class RecoveryTest {
 
     View read = RaftRecovery.readBackup(file, key);
     UUID fresh = RaftRecovery.restore(read, directory.resolve("new"), "new", new RealTime());
-    TestManager restored = group.start(group.options("new").withGroup(fresh));
-    restored.await("leadership", TestManager::leads);
+    TestRaftMember restored = group.start(group.options("new").withGroup(fresh));
+    restored.await("leadership", TestRaftMember::leads);
 
     assertThat(restored.state().services()).isEqualTo(state.services()).hasSize(10);
     restored.writeAndAwait("after");
@@ -255,7 +255,7 @@ class RecoveryTest {
   void aDirectoryServesOneManagerAtATime() throws Exception {
     foundAndWrite(1, "a");
 
-    assertThatThrownBy(() -> new TestManager(group.options("a")).open())
+    assertThatThrownBy(() -> new TestRaftMember(group.options("a")).open())
         .isInstanceOf(SwarmException.class)
         .hasMessageContaining(directory.resolve("a").toString());
     group.get("a").writeAndAwait("still");
@@ -267,7 +267,8 @@ class RecoveryTest {
     stopAll();
 
     assertThatThrownBy(
-            () -> new TestManager(group.options("b").withDirectory(directory.resolve("a"))).open())
+            () ->
+                new TestRaftMember(group.options("b").withDirectory(directory.resolve("a"))).open())
         .isInstanceOf(ConflictException.class)
         .hasMessageContaining("holds the log of manager a")
         .hasMessageContaining("not of manager b");

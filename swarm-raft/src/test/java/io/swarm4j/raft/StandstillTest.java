@@ -23,7 +23,7 @@ class StandstillTest {
     public static void main(String[] args) throws Exception {
       try (TestGroup group = new TestGroup(Path.of(args[0]))) {
         group.found("a");
-        TestManager leader = group.awaitLeader();
+        TestRaftMember leader = group.awaitLeader();
         System.out.println("leads");
         if (System.in.read() >= 0) {
           for (int i = 0; i < WRITES; i++) {

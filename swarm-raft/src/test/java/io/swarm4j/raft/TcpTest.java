@@ -100,7 +100,7 @@ class TcpTest {
 
     group.awaitLeader().writeAndAwait("web");
 
-    for (TestManager manager : group.all()) {
+    for (TestRaftMember manager : group.all()) {
       assertThat(manager.log.barrier()).succeedsWithin(Duration.ofSeconds(60));
     }
   }
@@ -143,7 +143,7 @@ class TcpTest {
     }
     group.get("a").writeAndAwait("before");
     group.awaitOnAll("before");
-    for (TestManager manager : group.all()) {
+    for (TestRaftMember manager : group.all()) {
       manager.log.barrier().toCompletableFuture().get();
     }
 
@@ -151,7 +151,7 @@ class TcpTest {
 
     // On a busy machine both followers can become candidates at once, and only a timeout would
     // break the tie.
-    TestManager follower = group.get("b");
+    TestRaftMember follower = group.get("b");
     follower.await("an election", copy -> !copy.log.leader().orElse("").equals("a"));
     assertThat(follower.log.leader().orElse("")).isIn("b", "c", "");
   }
@@ -165,7 +165,7 @@ class TcpTest {
     group.stop(moved);
     group.awaitLeader().writeAndAwait("meanwhile");
 
-    TestManager back = group.start(at(freeAddress(), moved));
+    TestRaftMember back = group.start(at(freeAddress(), moved));
 
     back.await("what it missed", copy -> copy.has("meanwhile"));
     group.awaitLeader().writeAndAwait("after");
@@ -176,14 +176,14 @@ class TcpTest {
   void aNewManagerGetsASnapshotThatIsLongerThanAnyMessage() throws Exception {
     group.snapshotAfter(8 << 20);
     found("a");
-    TestManager founder = group.awaitLeader();
+    TestRaftMember founder = group.awaitLeader();
     for (int i = 1; i <= 3; i++) {
       String notes = "n".repeat(5 << 20);
       founder.writeAndAwait(ServiceSpec.of("s" + i, "image").withLabels(Map.of("notes", notes)));
     }
     founder.await("a snapshot in place of the log's begin", copy -> !group.hasFirstEntry("a"));
 
-    TestManager joining = group.start(at(freeAddress(), "b"));
+    TestRaftMember joining = group.start(at(freeAddress(), "b"));
     add("b");
 
     joining.await("the state", copy -> copy.state().services().size() == 3);
@@ -201,7 +201,7 @@ class TcpTest {
     group.stop(stopped);
     group.awaitLeader().writeAndAwait("meanwhile");
 
-    TestManager back = group.start(at(freeAddress(), stopped));
+    TestRaftMember back = group.start(at(freeAddress(), stopped));
 
     assertThat(back.restored()).isEqualTo(1);
     assertThat(back.has("s100")).isTrue();
@@ -220,12 +220,12 @@ class TcpTest {
       Map<String, String> labels = Map.of("notes", "n".repeat(1 << 20));
       group.awaitLeader().writeAndAwait(ServiceSpec.of("s" + i, "image").withLabels(labels));
     }
-    TestManager leader = group.awaitLeader();
+    TestRaftMember leader = group.awaitLeader();
     for (int i = 1; group.hasEntriesOfTheBeginning(leader.id()); i++) {
       group.awaitLeader().writeAndAwait("more" + i);
     }
 
-    TestManager back = group.start(at(freeAddress(), away));
+    TestRaftMember back = group.start(at(freeAddress(), away));
 
     back.await("the state", copy -> copy.has("s8"));
     assertThat(back.restored()).isPositive();

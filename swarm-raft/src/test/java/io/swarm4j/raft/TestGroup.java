@@ -26,7 +26,7 @@ final class TestGroup implements AutoCloseable {
   final Path directory;
   private final UUID group = UUID.randomUUID();
   private final KeyRing keys = KeyRing.create(Chance.secure());
-  private final Map<String, TestManager> managers = new ConcurrentSkipListMap<>();
+  private final Map<String, TestRaftMember> managers = new ConcurrentSkipListMap<>();
   private long snapshotAfter = RaftOptions.SNAPSHOT_AFTER;
   private RaftTiming timing = QUICK;
 
@@ -74,14 +74,14 @@ final class TestGroup implements AutoCloseable {
     return this;
   }
 
-  TestManager start(RaftOptions options) {
-    TestManager manager = new TestManager(options);
+  TestRaftMember start(RaftOptions options) {
+    TestRaftMember manager = new TestRaftMember(options);
     managers.put(options.id(), manager);
     return manager.open();
   }
 
   /** Starts a manager from its existing directory. */
-  TestManager restart(String id) {
+  TestRaftMember restart(String id) {
     return start(options(id));
   }
 
@@ -89,15 +89,15 @@ final class TestGroup implements AutoCloseable {
     managers.remove(id).close();
   }
 
-  TestManager get(String id) {
+  TestRaftMember get(String id) {
     return managers.get(id);
   }
 
   /** Waits until one of the managers leads, and returns it. */
-  TestManager awaitLeader() throws Exception {
+  TestRaftMember awaitLeader() throws Exception {
     long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
     while (System.nanoTime() < deadline) {
-      for (TestManager manager : managers.values()) {
+      for (TestRaftMember manager : managers.values()) {
         if (manager.leads() && !network.isCut(manager.id())) {
           return manager;
         }
@@ -108,8 +108,8 @@ final class TestGroup implements AutoCloseable {
   }
 
   /** Waits until one of the managers leads in a later term. */
-  TestManager awaitLeaderAfter(long term) throws Exception {
-    for (TestManager leader = awaitLeader(); ; leader = awaitLeader()) {
+  TestRaftMember awaitLeaderAfter(long term) throws Exception {
+    for (TestRaftMember leader = awaitLeader(); ; leader = awaitLeader()) {
       if (leader.term() > term) {
         return leader;
       }
@@ -122,7 +122,7 @@ final class TestGroup implements AutoCloseable {
    * part in elections.
    */
   void awaitOnAll(String service) throws Exception {
-    for (TestManager manager : all()) {
+    for (TestRaftMember manager : all()) {
       manager.await("service " + service, copy -> copy.has(service));
     }
   }
@@ -149,12 +149,12 @@ final class TestGroup implements AutoCloseable {
   }
 
   /** Returns a manager that is not the leader. */
-  TestManager follower() throws Exception {
-    TestManager leader = awaitLeader();
+  TestRaftMember follower() throws Exception {
+    TestRaftMember leader = awaitLeader();
     return managers.values().stream().filter(one -> one != leader).findFirst().orElseThrow();
   }
 
-  List<TestManager> all() {
+  List<TestRaftMember> all() {
     return List.copyOf(managers.values());
   }
 
@@ -164,7 +164,7 @@ final class TestGroup implements AutoCloseable {
   }
 
   /** Closes the managers in parallel, because each can take up to a second. */
-  static void closeTogether(List<TestManager> managers) {
+  static void closeTogether(List<TestRaftMember> managers) {
     managers.stream()
         .map(one -> CompletableFuture.runAsync(one::close, work -> new Thread(work).start()))
         .toList()

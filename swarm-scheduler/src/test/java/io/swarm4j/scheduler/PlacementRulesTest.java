@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the placement engine with the naive reference {@link PlainPlacement}, and checks
+ * Compares the placement engine with the naive reference {@link ReferencePlacement}, and checks
  * invariants, on random swarms.
  */
 @Tag("slow")
@@ -43,7 +43,7 @@ class PlacementRulesTest {
     for (long seed = 0; seed < COMPARED; seed++) {
       RandomSwarm swarm = new RandomSwarm(seed);
       PlacementEngine engine = PlacementEngine.of(swarm.view, options(seed));
-      PlainPlacement plain = new PlainPlacement(swarm.view, seed);
+      ReferencePlacement plain = new ReferencePlacement(swarm.view, seed);
       for (Service service : swarm.services) {
         List<Task> tasks = swarm.pending(service, swarm.chance.nextInt(80));
         List<NodeId> expected = new ArrayList<>();
@@ -66,7 +66,7 @@ class PlacementRulesTest {
     Service large = world.service(Specs.reserving("large", 1, 0));
     View view = world.view;
     PlacementEngine engine = PlacementEngine.of(view, options(3));
-    PlainPlacement plain = new PlainPlacement(view, 3);
+    ReferencePlacement plain = new ReferencePlacement(view, 3);
     Chance chance = Chance.seeded(3);
     List<Task> placed = new ArrayList<>();
     for (int round = 0; round < 60; round++) {

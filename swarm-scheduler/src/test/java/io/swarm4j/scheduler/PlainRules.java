@@ -29,7 +29,7 @@ final class PlainRules {
   private final List<Task> tasks;
   private final Set<ServiceId> seen;
   private final ServiceSpec spec;
-  private final PlainPlacement placement;
+  private final ReferencePlacement placement;
   private final Map<String, Map<String, Integer>> counts = new HashMap<>();
   private final IdentityHashMap<Node, Integer> wishes = new IdentityHashMap<>();
 
@@ -44,7 +44,7 @@ final class PlainRules {
       List<Task> tasks,
       Set<ServiceId> seen,
       ServiceSpec spec,
-      PlainPlacement placement) {
+      ReferencePlacement placement) {
     this.view = view;
     this.tasks = tasks;
     this.seen = seen;

@@ -31,7 +31,7 @@ final class Adoption {
   private final DockerRuntime runtime;
   private final ContainerTools tools;
   private final Map<String, DockerContainer> adopted = new LinkedHashMap<>();
-  private final Map<TaskId, GuestContainer> guests = new LinkedHashMap<>();
+  private final Map<TaskId, StandaloneContainer> guests = new LinkedHashMap<>();
   private final Map<String, CompletionStage<Void>> removals = new LinkedHashMap<>();
 
   Adoption(DockerRuntime runtime) {
@@ -52,8 +52,8 @@ final class Adoption {
         tools.files().found(task, sources(found));
       }
       if (task == null) {
-        Optional.ofNullable(GuestLabels.task(found.getLabels()))
-            .ifPresent(each -> takeGuest(each, null));
+        Optional.ofNullable(StandaloneLabels.task(found.getLabels()))
+            .ifPresent(each -> adoptStandaloneContainer(each, null));
       } else if (kept.contains(task)
           || runtime.knows(found.getId())
           || removals.containsKey(found.getId())) {
@@ -68,9 +68,9 @@ final class Adoption {
       }
     }
     if (tools.kernel() != null) {
-      new GuestEndpoints(tools.engine())
+      new StandaloneEndpoints(tools.engine())
           .added(found -> tools.onEngine().task(found).isPresent())
-          .forEach(this::takeGuest);
+          .forEach(this::adoptStandaloneContainer);
     }
     return this;
   }
@@ -88,7 +88,7 @@ final class Adoption {
     return true;
   }
 
-  private void takeGuest(TaskId task, @Nullable String addedTo) {
+  private void adoptStandaloneContainer(TaskId task, @Nullable String addedTo) {
     guests.computeIfAbsent(task, first -> runtime.guest(task, addedTo)).poll();
   }
 

@@ -93,7 +93,7 @@ public final class DockerRuntime implements Runtime {
   private final ContainerTools tools;
   private final Registry registry = new Registry();
   private final Map<String, DockerContainer> byId = new ConcurrentHashMap<>();
-  private final Map<TaskId, GuestContainer> guests = new ConcurrentHashMap<>();
+  private final Map<TaskId, StandaloneContainer> guests = new ConcurrentHashMap<>();
   private final OpenContainers<DockerContainer> containers =
       new OpenContainers<>("the Docker runtime");
 
@@ -303,14 +303,14 @@ public final class DockerRuntime implements Runtime {
     }
     check.orThrow();
     if (GuestServices.isGuest(task.service())) {
-      return host(new GuestContainer(task, this));
+      return host(new StandaloneContainer(task, this));
     }
     DockerContainer container = new DockerContainer(task, tools, registry);
     containers.add(container);
     return container;
   }
 
-  private GuestContainer host(GuestContainer guest) {
+  private StandaloneContainer host(StandaloneContainer guest) {
     guests.put(guest.task(), guest);
     return guest;
   }
@@ -319,19 +319,19 @@ public final class DockerRuntime implements Runtime {
    * Returns the labels by which this runtime finds the standalone container that a placeholder task
    * represents.
    */
-  Map<String, String> labels(GuestContainer guest) {
-    return GuestLabels.of(owner, guest.task());
+  Map<String, String> labels(StandaloneContainer guest) {
+    return StandaloneLabels.of(owner, guest.task());
   }
 
   /**
-   * Returns the {@link GuestContainer} of a task, and creates it if necessary. Such a task
+   * Returns the {@link StandaloneContainer} of a task, and creates it if necessary. Such a task
    * represents a standalone container that was found on the container engine.
    *
    * @param addedTo the container's id if the container was connected to the task's network only
    *     after it had been created, and null otherwise
    */
-  GuestContainer guest(TaskId task, @Nullable String addedTo) {
-    return guests.computeIfAbsent(task, first -> new GuestContainer(task, addedTo, this));
+  StandaloneContainer guest(TaskId task, @Nullable String addedTo) {
+    return guests.computeIfAbsent(task, first -> new StandaloneContainer(task, addedTo, this));
   }
 
   // --- Recovery ---
@@ -376,8 +376,8 @@ public final class DockerRuntime implements Runtime {
       String action = Objects.requireNonNullElse(event.getAction(), "");
       DockerContainer container = byId.get(id);
       if (container == null) {
-        TaskId task = GuestLabels.task(actor.getAttributes());
-        GuestContainer guest = task == null ? null : guests.get(task);
+        TaskId task = StandaloneLabels.task(actor.getAttributes());
+        StandaloneContainer guest = task == null ? null : guests.get(task);
         if (guest != null) {
           guest.onEngineEvent(action);
         }
@@ -403,7 +403,7 @@ public final class DockerRuntime implements Runtime {
       if (container != null) {
         guests.values().stream()
             .filter(each -> each.wasAddedTo(container))
-            .forEach(GuestContainer::expectStart);
+            .forEach(StandaloneContainer::expectStart);
       } else if (kernel != null) {
         work.execute(kernel::networksChanged);
       }
@@ -420,7 +420,7 @@ public final class DockerRuntime implements Runtime {
       Optional.ofNullable(kernel()).ifPresent(KernelNetworking::networksChanged);
       Stream.of(signals, inspections, removalCalls).forEach(RetryQueue::tryNow);
       byId.values().forEach(DockerContainer::poll);
-      guests.values().forEach(GuestContainer::poll);
+      guests.values().forEach(StandaloneContainer::poll);
     }
   }
 
@@ -484,7 +484,7 @@ public final class DockerRuntime implements Runtime {
     }
   }
 
-  void removed(GuestContainer guest) {
+  void removed(StandaloneContainer guest) {
     guests.remove(guest.task());
     cleanup.removed(guest.task());
   }

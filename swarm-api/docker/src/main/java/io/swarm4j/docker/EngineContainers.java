@@ -339,7 +339,7 @@ final class EngineContainers {
    */
   Optional<TaskId> task(Container found) {
     boolean hasPlaceOfTask =
-        GuestLabels.task(found.getLabels()) == null && GuestEndpoints.isOnOverlay(found);
+        StandaloneLabels.task(found.getLabels()) == null && StandaloneEndpoints.isOnOverlay(found);
     return ContainerLabels.task(owner, found.getLabels())
         .filter(
             task ->
@@ -353,9 +353,10 @@ final class EngineContainers {
    * If several containers have the task's label, the oldest is returned, because the others are
    * copies.
    */
-  Optional<String> findGuest(TaskId task) {
+  Optional<String> findStandaloneContainer(TaskId task) {
     return all().stream()
-        .filter(found -> task.equals(GuestLabels.task(found.getLabels())) && task(found).isEmpty())
+        .filter(
+            found -> task.equals(StandaloneLabels.task(found.getLabels())) && task(found).isEmpty())
         .map(Container::getId)
         .reduce((newer, older) -> older);
   }

@@ -4,7 +4,7 @@ import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.SecretSpec;
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -72,7 +72,7 @@ record Definitions(
     Definition<T> found = defined.get(key);
     if (found == null) {
       String meant =
-          Nearest.of(key, defined.keySet())
+          NameSuggestions.of(key, defined.keySet())
               .map(near -> "did you mean '" + near + "'? Otherwise ")
               .orElse("");
       at.fault(

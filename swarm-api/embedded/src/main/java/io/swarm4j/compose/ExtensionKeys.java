@@ -1,6 +1,6 @@
 package io.swarm4j.compose;
 
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -68,11 +68,14 @@ final class ExtensionKeys {
     Map<String, String> extensions = new LinkedHashMap<>();
     for (String each : PATHS.keySet()) {
       if (isExtension(each)) {
-        extensions.put(Nearest.normalize(each.substring(PREFIX.length())), each);
+        extensions.put(NameSuggestions.normalize(each.substring(PREFIX.length())), each);
       }
     }
     return Optional.of(bare)
         .filter(PATHS::containsKey)
-        .or(() -> Nearest.of(Nearest.normalize(bare), extensions.keySet()).map(extensions::get));
+        .or(
+            () ->
+                NameSuggestions.of(NameSuggestions.normalize(bare), extensions.keySet())
+                    .map(extensions::get));
   }
 }

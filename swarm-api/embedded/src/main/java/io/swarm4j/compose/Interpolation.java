@@ -146,15 +146,15 @@ final class Interpolation {
     String result;
     switch (operator) {
       case "-" -> {
-        String fallback = rest(wanted && !present, depth);
+        String fallback = readOperand(wanted && !present, depth);
         result = present ? String.valueOf(value) : fallback;
       }
       case "+" -> {
-        String replacement = rest(wanted && present, depth);
+        String replacement = readOperand(wanted && present, depth);
         result = present ? replacement : "";
       }
       case "?" -> {
-        String message = rest(wanted && !present, depth);
+        String message = readOperand(wanted && !present, depth);
         if (wanted && !present) {
           throw new IllegalArgumentException(
               "variable "
@@ -198,7 +198,7 @@ final class Interpolation {
     return value;
   }
 
-  private String rest(boolean wanted, int depth) {
+  private String readOperand(boolean wanted, int depth) {
     at++;
     return run(wanted, true, depth + 1);
   }

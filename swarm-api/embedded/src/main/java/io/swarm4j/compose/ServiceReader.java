@@ -17,7 +17,7 @@ import io.swarm4j.model.ServiceSpecBuilder;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.internal.ComposeProject;
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.model.internal.ReleaseLabels;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -244,7 +244,9 @@ final class ServiceReader {
         (name, at) -> {
           if (!names.contains(name)) {
             String meant =
-                Nearest.of(name, names).map(near -> "; did you mean '" + near + "'?").orElse("");
+                NameSuggestions.of(name, names)
+                    .map(near -> "; did you mean '" + near + "'?")
+                    .orElse("");
             at.drop(
                 Code.UNKNOWN_REFERENCE,
                 name,

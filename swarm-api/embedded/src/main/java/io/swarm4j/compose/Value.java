@@ -1,7 +1,7 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.model.Fault.Code;
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.text.internal.AmbiguousNumbers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -191,7 +191,7 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
             Set<String> known = new TreeSet<>(words.keySet());
             throw new IllegalArgumentException(
                 "is not known; "
-                    + Nearest.of(text, known)
+                    + NameSuggestions.of(text, known)
                         .map(word -> "did you mean '" + word + "'?")
                         .orElse("write one of " + String.join(", ", known)));
           }

@@ -1,6 +1,6 @@
 package io.swarm4j.compose;
 
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -136,6 +136,6 @@ final class Vocabulary {
             keys.known.forEach(inner -> places.putIfAbsent(inner, section + "." + inner)));
     known.forEach(places::remove);
     candidates.addAll(places.keySet());
-    return Nearest.of(key, candidates).map(found -> places.getOrDefault(found, found));
+    return NameSuggestions.of(key, candidates).map(found -> places.getOrDefault(found, found));
   }
 }

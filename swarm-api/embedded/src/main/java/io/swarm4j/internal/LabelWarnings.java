@@ -1,7 +1,7 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,7 +94,7 @@ public final class LabelWarnings {
     }
     String[] parts = label.toLowerCase(Locale.ROOT).replaceFirst("^io\\.", "").split("[._-]", 2);
     boolean ours = parts[0].equals("swarm4j") && !label.startsWith("io.");
-    if (parts.length < 2 || Nearest.of(parts[0], List.of("swarm4j")).isEmpty()) {
+    if (parts.length < 2 || NameSuggestions.of(parts[0], List.of("swarm4j")).isEmpty()) {
       return Optional.empty();
     }
     // Finds the known label that the user probably meant. If the label has the prefix "swarm4j", a
@@ -102,7 +102,7 @@ public final class LabelWarnings {
     // container labels, the name after the prefix must match a known label exactly.
     Optional<String> meant =
         ours
-            ? Nearest.setting(parts[1], KINDS.keySet())
+            ? NameSuggestions.setting(parts[1], KINDS.keySet())
             : Optional.of(parts[1]).filter(KINDS::containsKey);
     return meant
         .map(name -> "; did you mean " + PREFIX + name + place(name, kind) + "?")

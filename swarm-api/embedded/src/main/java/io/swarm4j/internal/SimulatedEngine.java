@@ -11,11 +11,11 @@ import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.internal.api.Registers;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.assembly.ReplicaBackend;
-import io.swarm4j.internal.assembly.StoryCallers;
-import io.swarm4j.internal.assembly.StoryPlatform;
+import io.swarm4j.internal.assembly.ScenarioClients;
+import io.swarm4j.internal.assembly.ScenarioApplication;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
-import io.swarm4j.internal.explain.Tally;
+import io.swarm4j.internal.explain.TaskTally;
 import io.swarm4j.internal.workers.Declaration;
 import io.swarm4j.internal.workers.WorkerSpecs;
 import io.swarm4j.model.Network;
@@ -97,7 +97,7 @@ public final class SimulatedEngine
                 List.of(),
                 new PlacementModels(PlacementOptions.DEFAULT),
                 now,
-                Tally.DEFAULT_STEADY_TIME)
+                TaskTally.DEFAULT_STEADY_TIME)
             .judge(service.id())
         instanceof Convergence.Converged;
   }
@@ -115,12 +115,12 @@ public final class SimulatedEngine
   @Override
   public SimulatedPlatform start(
       Time time, Manager manager, Forwarder forwarder, ReadBarrier reads) {
-    return new StoryPlatform(time, new ReplicaBackend(manager, forwarder, reads));
+    return new ScenarioApplication(time, new ReplicaBackend(manager, forwarder, reads));
   }
 
   @Override
   public SimulatedCallers callers(Time time, BiConsumer<String, String> breach) {
-    return new StoryCallers(time, breach, backend -> backend);
+    return new ScenarioClients(time, breach, backend -> backend);
   }
 
   @Override
@@ -132,7 +132,7 @@ public final class SimulatedEngine
 
   @Override
   public List<String> problems(View view, Set<String> confirmed, boolean atRest) {
-    return StoryPlatform.problems(view, confirmed, atRest);
+    return ScenarioApplication.problems(view, confirmed, atRest);
   }
 
   /**

@@ -10,7 +10,7 @@ import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.api.CallQueue;
 import io.swarm4j.internal.assembly.CallInvariants;
 import io.swarm4j.internal.assembly.ReplicaBackend;
-import io.swarm4j.internal.assembly.StoryCallers;
+import io.swarm4j.internal.assembly.ScenarioClients;
 import io.swarm4j.internal.records.Receipts;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
@@ -176,7 +176,7 @@ class CallDefectsTest {
 
     @Override
     public SimulatedCallers callers(Time time, BiConsumer<String, String> breach) {
-      return new StoryCallers(
+      return new ScenarioClients(
           time,
           (broken, text) -> {
             if (broken.equals(invariant)) {

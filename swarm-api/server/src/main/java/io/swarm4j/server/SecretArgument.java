@@ -1,7 +1,7 @@
 package io.swarm4j.server;
 
 import io.swarm4j.model.internal.Disclosure;
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.text.internal.TextFile;
 import java.io.IOException;
@@ -61,7 +61,8 @@ final class SecretArgument {
     for (int i = 0; i < arguments.size(); i++) {
       String[] parts = arguments.get(i).split("=", 2);
       if (parts[0].startsWith("--")
-          && (parts[0].equals("--cluster-id") || Nearest.setting(parts[0], OPTIONS).isPresent())) {
+          && (parts[0].equals("--cluster-id")
+              || NameSuggestions.setting(parts[0], OPTIONS).isPresent())) {
         String value =
             parts.length > 1 ? parts[1] : i + 1 < arguments.size() ? arguments.get(i + 1) : "";
         if (value.length() >= MIN_SECRET_LENGTH

@@ -1,7 +1,7 @@
 package io.swarm4j.server;
 
 import io.swarm4j.model.internal.Disclosure;
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.text.internal.TextFile;
 import java.io.IOException;
@@ -235,7 +235,7 @@ final class Settings implements IParameterPreprocessor {
   private static String suggestion(String line, Set<String> known) {
     String word =
         line.replaceFirst("(?i)^(export\\s+)?(SWARM_|swarm4j\\.)?([\\w.-]*)(?s:.*)", "$3");
-    return Nearest.setting(word, known)
+    return NameSuggestions.setting(word, known)
         .map(name -> "; did you mean '" + name + " = ...'?")
         .orElse("");
   }
@@ -251,7 +251,7 @@ final class Settings implements IParameterPreprocessor {
     known.forEach(name -> read.add(variable(name)));
     for (String name : new TreeSet<>(environment.keySet())) {
       if (name.matches("SWARM(4J)?_.*") && !read.contains(name) && !name.equals("SWARM4J_HOME")) {
-        Nearest.setting(name.substring(name.indexOf('_')), known)
+        NameSuggestions.setting(name.substring(name.indexOf('_')), known)
             .map(
                 meant ->
                     "warning: the variable "

@@ -1,6 +1,6 @@
 package io.swarm4j.spring;
 
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -104,11 +104,11 @@ final class PropertyCheck {
     if (root == 0 && KNOWN.stream().anyMatch(known -> binds(key, known, variable))) {
       return null;
     }
-    Optional<String> meant = Nearest.setting(key, KNOWN);
+    Optional<String> meant = NameSuggestions.setting(key, KNOWN);
     if (meant.isEmpty() && key.contains(".")) {
       // Searches for a similar known property again, without the first segment of the key. The user
       // may have nested the property one level too deep.
-      meant = Nearest.setting(key.substring(key.indexOf('.') + 1), KNOWN);
+      meant = NameSuggestions.setting(key.substring(key.indexOf('.') + 1), KNOWN);
     }
     return meant.isPresent() || !fromSystem
         ? new Unread(String.join(".", words), meant.orElse(null), fromSystem)
@@ -124,9 +124,9 @@ final class PropertyCheck {
   private static @Nullable Unread outsideOfRoot(List<String> words, boolean fromSystem) {
     for (int i = 0; i < words.size() - 1; i++) {
       String word = words.get(i);
-      if (word.equals("swarm") || Nearest.of(word, List.of(ROOT)).isPresent()) {
+      if (word.equals("swarm") || NameSuggestions.of(word, List.of(ROOT)).isPresent()) {
         String key = String.join(".", words.subList(i + 1, words.size()));
-        boolean bound = i == 0 && Nearest.normalize(word).equals(ROOT);
+        boolean bound = i == 0 && NameSuggestions.normalize(word).equals(ROOT);
         return KNOWN.stream()
             .filter(known -> !bound && known.startsWith(CLUSTER) && binds(key, known, fromSystem))
             .findFirst()

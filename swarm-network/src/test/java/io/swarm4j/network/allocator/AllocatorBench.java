@@ -59,7 +59,7 @@ final class AllocatorBench {
     bench.addresses();
     bench.ports();
     bench.tasks("tasks without network", ServiceSpec.of("web", "app"));
-    bench.tasks("tasks on one network", TestSwarm.spec("web", "backend"));
+    bench.tasks("tasks on one network", AllocatorFixture.spec("web", "backend"));
     bench.names();
   }
 
@@ -138,7 +138,7 @@ final class AllocatorBench {
     int count = Math.min(operations, 200_000);
     Service service = Service.create(new ServiceId(0, 1), spec);
     Network network =
-        Network.create(NETWORK, new TestSwarm().overlay("backend", "10.0.0.0/8").spec());
+        Network.create(NETWORK, new AllocatorFixture().overlay("backend", "10.0.0.0/8").spec());
     measure(
         what + ": NEW to PENDING, in transactions of 4096",
         count,
@@ -183,13 +183,13 @@ final class AllocatorBench {
   }
 
   private void names() {
-    TestSwarm swarm = new TestSwarm();
+    AllocatorFixture swarm = new AllocatorFixture();
     NetworkId backend = swarm.overlay("backend", "10.0.0.0/16").id();
     swarm.run(
         tx -> {
           for (int i = 0; i < 10_000; i++) {
             ServiceSpec spec =
-                TestSwarm.spec("s" + i, "backend")
+                AllocatorFixture.spec("s" + i, "backend")
                     .withEndpoint(EndpointSpec.publish(PortSpec.ingress(1000 + i, 80)));
             tx.put(Service.create(swarm.ids().service(), spec));
           }

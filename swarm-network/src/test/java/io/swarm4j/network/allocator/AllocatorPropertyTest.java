@@ -36,7 +36,7 @@ class AllocatorPropertyTest {
   private static final int STEPS = 400;
 
   private Random random;
-  private TestSwarm swarm;
+  private AllocatorFixture swarm;
   private int names;
 
   @ParameterizedTest
@@ -44,7 +44,7 @@ class AllocatorPropertyTest {
   void allocationsAreHoldingsAfterEveryStep(long seed) {
     random = new Random(seed);
     swarm =
-        new TestSwarm(
+        new AllocatorFixture(
             AllocatorOptions.DEFAULT
                 .withAddressForEveryTask(random.nextBoolean())
                 .withAddressForEveryNode(random.nextBoolean()),

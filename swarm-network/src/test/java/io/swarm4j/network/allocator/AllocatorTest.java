@@ -1,8 +1,8 @@
 package io.swarm4j.network.allocator;
 
-import static io.swarm4j.network.allocator.TestSwarm.addresses;
-import static io.swarm4j.network.allocator.TestSwarm.spec;
-import static io.swarm4j.network.allocator.TestSwarm.virtualIps;
+import static io.swarm4j.network.allocator.AllocatorFixture.addresses;
+import static io.swarm4j.network.allocator.AllocatorFixture.spec;
+import static io.swarm4j.network.allocator.AllocatorFixture.virtualIps;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Attachment;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class AllocatorTest {
-  private TestSwarm swarm = new TestSwarm();
+  private AllocatorFixture swarm = new AllocatorFixture();
 
   @AfterEach
   void everyAllocationHasOneLivingHolder() {
@@ -300,7 +300,7 @@ class AllocatorTest {
     swarm.ingress();
     assertThat(swarm.task(swarm.service(listening), 1).attachments()).isEmpty();
 
-    swarm = new TestSwarm(AllocatorOptions.DEFAULT.withAddressForEveryTask(true));
+    swarm = new AllocatorFixture(AllocatorOptions.DEFAULT.withAddressForEveryTask(true));
     swarm.ingress();
     assertThat(addresses(swarm.task(swarm.service(listening), 1))).containsExactly("10.0.0.2");
     assertThat(addresses(swarm.task(swarm.service(plain.withName("idle")), 1)))
@@ -338,7 +338,7 @@ class AllocatorTest {
 
   @Test
   void aFreedAddressIsGivenOutAgainWhenItHasCooledDown() {
-    swarm = new TestSwarm(AllocatorOptions.DEFAULT.withCoolDown(Duration.ofSeconds(10)));
+    swarm = new AllocatorFixture(AllocatorOptions.DEFAULT.withCoolDown(Duration.ofSeconds(10)));
     swarm.overlay("x", "10.0.9.0/29");
     Service service = swarm.service(spec("web", "x"));
     List<Task> tasks = swarm.tasks(service, 1, 6);
@@ -359,7 +359,7 @@ class AllocatorTest {
   void anAddressThatCoolsDownInTheMiddleOfATurnIsNotForgotten() {
     for (int millis = 1; millis <= 10; millis++) {
       AllocatorOptions options = AllocatorOptions.DEFAULT.withCoolDown(Duration.ofMillis(millis));
-      swarm = new TestSwarm(options, 4096, loop -> new TickingLoop(loop, new AtomicLong()));
+      swarm = new AllocatorFixture(options, 4096, loop -> new TickingLoop(loop, new AtomicLong()));
       swarm.overlay("x", "10.0.9.0/29");
       List<Task> tasks = swarm.tasks(swarm.service(spec("web", "x")), 1, 5);
 
@@ -546,7 +546,7 @@ class AllocatorTest {
 
   @Test
   void allocationsThatExceedATransactionContinueInTheNext() {
-    swarm = new TestSwarm(AllocatorOptions.DEFAULT, 10);
+    swarm = new AllocatorFixture(AllocatorOptions.DEFAULT, 10);
     swarm.overlay("backend");
     Service service = swarm.service(spec("web", "backend"));
     assertThat(swarm.tasks(service, 1, 100)).allMatch(task -> task.state() == TaskState.PENDING);
@@ -557,7 +557,7 @@ class AllocatorTest {
     Network network = swarm.overlay("x", "10.0.9.0/24");
     Service service = swarm.service(spec("web", "x"));
     Task task = swarm.task(service, 1);
-    TestSwarm broken = new TestSwarm();
+    AllocatorFixture broken = new AllocatorFixture();
     broken.run(
         tx -> {
           tx.put(swarm.now(network));
@@ -585,7 +585,7 @@ class AllocatorTest {
 
   @Test
   void checkFindsAddressesLeftInADeletedNetwork() {
-    TestSwarm broken = new TestSwarm();
+    AllocatorFixture broken = new AllocatorFixture();
     Network network = broken.overlay("x", "10.0.9.0/24");
     broken.task(broken.service(spec("web", "x")), 1);
     assertThat(broken.defects()).isEmpty();
@@ -605,7 +605,8 @@ class AllocatorTest {
   @Test
   @Feature("K15")
   void aNodeHasAnAddressWhereItsTasksAre() {
-    TestSwarm kernel = new TestSwarm(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
+    AllocatorFixture kernel =
+        new AllocatorFixture(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
     Network ingress = kernel.ingress();
     Network backend = kernel.overlay("backend", "10.0.9.0/24");
     Node node = kernel.node("w1", "192.168.0.1");
@@ -613,7 +614,7 @@ class AllocatorTest {
         .extracting(Attachment::network)
         .containsExactly(ingress.id());
 
-    Task task = kernel.task(kernel.service(TestSwarm.spec("web", "backend")), 1);
+    Task task = kernel.task(kernel.service(AllocatorFixture.spec("web", "backend")), 1);
     kernel.reach(task, TaskState.ASSIGNED);
     List<Attachment> attachments = kernel.view().node(node.id()).attachments();
     assertThat(attachments)
@@ -644,7 +645,7 @@ class AllocatorTest {
 
   @Test
   void aNodeThatHoldsARequestedAddressIsCalledANode() {
-    swarm = new TestSwarm(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
+    swarm = new AllocatorFixture(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
     swarm.overlay("x", "10.0.9.0/24");
     Node node = swarm.node("w1", "192.0.2.1");
     swarm.start(swarm.task(swarm.service(spec("web", "x")), 1));

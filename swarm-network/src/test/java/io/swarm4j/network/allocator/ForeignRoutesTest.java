@@ -1,6 +1,6 @@
 package io.swarm4j.network.allocator;
 
-import static io.swarm4j.network.allocator.TestSwarm.spec;
+import static io.swarm4j.network.allocator.AllocatorFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Network;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests subnet allocation on hosts that already have their own routes. */
 class ForeignRoutesTest {
-  private TestSwarm swarm = new TestSwarm();
+  private AllocatorFixture swarm = new AllocatorFixture();
 
   @AfterEach
   void everyAllocationHasOneLivingHolder() {
@@ -32,7 +32,7 @@ class ForeignRoutesTest {
   @Feature("K02")
   void subnetsKeepClearOfForeignRoutes() {
     swarm =
-        new TestSwarm(
+        new AllocatorFixture(
             AllocatorOptions.DEFAULT.withForeignRoutes(List.of(Subnet.parse("10.0.2.0/24"))));
     swarm.ingress();
     Network first = swarm.overlay("first");
@@ -47,7 +47,7 @@ class ForeignRoutesTest {
   void theIngressNetworkMakesWayForARouteUnlessSomebodyChoseItsSubnet(
       String asked, TaskState state, String subnet) {
     swarm =
-        new TestSwarm(
+        new AllocatorFixture(
             AllocatorOptions.DEFAULT.withForeignRoutes(List.of(Subnet.parse("10.255.255.254/32"))));
     List<IpPool> pools = List.of(IpPool.of(asked));
     Network ingress =
@@ -100,7 +100,7 @@ class ForeignRoutesTest {
 
   @Test
   void noNodeGetsTheRealAddressOfAnotherOnANetworkThatOverlapsItsHost() {
-    swarm = new TestSwarm(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
+    swarm = new AllocatorFixture(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
     swarm.ingress();
     Node first = swarm.node("w1", "10.0.0.3");
     report(first, "10.0.0.0/24");
@@ -114,7 +114,7 @@ class ForeignRoutesTest {
   @Test
   void aRouteThatTakesTheWholePoolIsNamed() {
     swarm =
-        new TestSwarm(
+        new AllocatorFixture(
             AllocatorOptions.DEFAULT.withForeignRoutes(List.of(Subnet.parse("10.0.0.0/8"))));
     swarm.overlay("back");
 

@@ -1,6 +1,6 @@
 package io.swarm4j.network.allocator;
 
-import static io.swarm4j.network.allocator.TestSwarm.spec;
+import static io.swarm4j.network.allocator.AllocatorFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Attachment;
@@ -23,10 +23,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests on which networks the services and tasks of scopes get addresses. */
 class ScopeNetworksTest {
-  private TestSwarm swarm;
+  private AllocatorFixture swarm;
 
   private void begin(boolean kernel) {
-    swarm = new TestSwarm(AllocatorOptions.DEFAULT.withAddressForEveryNode(kernel));
+    swarm = new AllocatorFixture(AllocatorOptions.DEFAULT.withAddressForEveryNode(kernel));
     swarm.ingress();
     swarm.overlay("app");
     for (String scope : List.of("acme", "globex")) {

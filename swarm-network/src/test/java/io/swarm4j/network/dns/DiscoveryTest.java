@@ -1,8 +1,8 @@
 package io.swarm4j.network.dns;
 
-import static io.swarm4j.network.allocator.TestSwarm.addresses;
-import static io.swarm4j.network.allocator.TestSwarm.spec;
-import static io.swarm4j.network.allocator.TestSwarm.virtualIps;
+import static io.swarm4j.network.allocator.AllocatorFixture.addresses;
+import static io.swarm4j.network.allocator.AllocatorFixture.spec;
+import static io.swarm4j.network.allocator.AllocatorFixture.virtualIps;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +22,7 @@ import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.network.allocator.TestSwarm;
+import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.testing.Feature;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class DiscoveryTest {
-  private final TestSwarm swarm = new TestSwarm();
+  private final AllocatorFixture swarm = new AllocatorFixture();
   private final Discovery discovery = new Discovery(swarm::view);
   private Network ingress;
   private Network backend;

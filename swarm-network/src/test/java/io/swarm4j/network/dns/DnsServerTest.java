@@ -1,6 +1,6 @@
 package io.swarm4j.network.dns;
 
-import static io.swarm4j.network.allocator.TestSwarm.spec;
+import static io.swarm4j.network.allocator.AllocatorFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.dns.DnsRecordType;
@@ -9,7 +9,7 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Service;
-import io.swarm4j.network.allocator.TestSwarm;
+import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.testing.FuzzTest;
 import io.swarm4j.testing.Mutations;
 import io.swarm4j.time.Chance;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class DnsServerTest {
-  private final TestSwarm swarm = new TestSwarm();
+  private final AllocatorFixture swarm = new AllocatorFixture();
   private final AddressHolders holders = new AddressHolders();
   private static final int BURST = 100;
   private static final long MAX_GROWTH = 8L << 20;

@@ -1,6 +1,6 @@
 package io.swarm4j.network.dns;
 
-import static io.swarm4j.network.allocator.TestSwarm.spec;
+import static io.swarm4j.network.allocator.AllocatorFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.dns.DnsRecordType;
@@ -14,7 +14,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.network.allocator.TestSwarm;
+import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.network.dns.Responder.Outcome;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.FuzzTest;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class ResponderTest {
   private static final int LARGE = 4096;
 
-  private final TestSwarm swarm = new TestSwarm();
+  private final AllocatorFixture swarm = new AllocatorFixture();
   private final AddressHolders holders = new AddressHolders();
   private final Zone zone = new Zone(new Discovery(swarm::view), holders, 10);
   private final Responder responder = new Responder(zone, () -> false);

@@ -1,6 +1,6 @@
 package io.swarm4j.network.dns;
 
-import static io.swarm4j.network.allocator.TestSwarm.spec;
+import static io.swarm4j.network.allocator.AllocatorFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.dns.DnsRecordType;
@@ -14,8 +14,8 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.network.allocator.AllocatorOptions;
-import io.swarm4j.network.allocator.TestSwarm;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +28,8 @@ class ScopeNamesTest {
   private static final ServiceSpec WEB =
       spec("web", "app").withEndpoint(EndpointSpec.publish(PortSpec.ingress(0, 80)));
 
-  private final TestSwarm swarm =
-      new TestSwarm(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
+  private final AllocatorFixture swarm =
+      new AllocatorFixture(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
   private final AddressHolders holders = new AddressHolders();
   private final Responder responder =
       new Responder(new Zone(new Discovery(swarm::view), holders, 10), () -> false);

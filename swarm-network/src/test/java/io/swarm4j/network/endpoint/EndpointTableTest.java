@@ -1,6 +1,6 @@
 package io.swarm4j.network.endpoint;
 
-import static io.swarm4j.network.allocator.TestSwarm.spec;
+import static io.swarm4j.network.allocator.AllocatorFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.ContainerSpecBuilder;
@@ -17,7 +17,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
-import io.swarm4j.network.allocator.TestSwarm;
+import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.network.endpoint.ServiceFrontend.Backend;
 import io.swarm4j.network.endpoint.ServiceFrontend.Kind;
 import io.swarm4j.store.Change;
@@ -30,7 +30,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class EndpointTableTest {
-  private final TestSwarm swarm = new TestSwarm();
+  private final AllocatorFixture swarm = new AllocatorFixture();
 
   private static ServiceSpec publishing(ServiceSpec spec, PortSpec... ports) {
     return spec.withEndpoint(EndpointSpec.publish(ports));

@@ -15,7 +15,7 @@ import io.swarm4j.model.Subnet;
 import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
-import io.swarm4j.network.allocator.TestSwarm;
+import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.testing.Feature;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConflictsTest {
-  private final TestSwarm swarm = new TestSwarm();
+  private final AllocatorFixture swarm = new AllocatorFixture();
 
   private static NetworkSpec network(String name, String subnet) {
     return NetworkSpecBuilder.builder().name(name).pools(List.of(IpPool.of(subnet))).build();
@@ -88,13 +88,13 @@ class ConflictsTest {
   void aFixedAddressThatAnotherServiceHasIsRefused() {
     swarm.overlay("backend", "10.0.9.0/24");
     Service first = swarm.service(fixed("first", "backend", "10.0.9.7"));
-    Service second = swarm.service(TestSwarm.spec("second", "backend"));
+    Service second = swarm.service(AllocatorFixture.spec("second", "backend"));
     swarm.task(second, 1);
 
     assertThat(check(fixed("x", "backend", "10.0.9.7")))
         .singleElement()
         .satisfies(fault -> assertThat(fault.accepted()).contains("service 'first'"));
-    String vip = TestSwarm.virtualIps(second).get(0);
+    String vip = AllocatorFixture.virtualIps(second).get(0);
     assertThat(check(fixed("x", "backend", vip)))
         .singleElement()
         .satisfies(fault -> assertThat(fault.accepted()).contains("service 'second'"));

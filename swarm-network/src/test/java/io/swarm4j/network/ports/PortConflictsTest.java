@@ -9,13 +9,13 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.network.allocator.TestSwarm;
+import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.testing.Feature;
 import org.junit.jupiter.api.Test;
 
 @Feature("H16")
 class PortConflictsTest {
-  private final TestSwarm swarm = new TestSwarm();
+  private final AllocatorFixture swarm = new AllocatorFixture();
 
   private static ServiceSpec spec(String name, PortSpec... ports) {
     return ServiceSpec.of(name, "app").withEndpoint(EndpointSpec.publish(ports));

@@ -65,7 +65,7 @@ final class FaultRun implements AutoCloseable {
   private boolean mounted;
 
   /** Injects one kind of fault into a manager for the given number of milliseconds. */
-  private interface Fault {
+  private interface FaultInjector {
     void strike(int manager, long millis) throws IOException, InterruptedException;
   }
 
@@ -74,7 +74,7 @@ final class FaultRun implements AutoCloseable {
     void on(int manager) throws IOException, InterruptedException;
   }
 
-  private record Kind(String name, Fault fault) {}
+  private record Kind(String name, FaultInjector fault) {}
 
   /**
    * Creates a run whose faults are chosen by the seed.

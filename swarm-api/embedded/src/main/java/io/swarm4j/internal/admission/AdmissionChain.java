@@ -75,7 +75,7 @@ public final class AdmissionChain implements AutoCloseable {
   private static final int STRICT_REVIEWS = 2;
 
   private final AdmissionHooks hooks;
-  private final ReviewTurns turns;
+  private final ReviewQueue turns;
   private final NetworkAccess planes;
   private final Loop timers;
   private final Time time;
@@ -119,7 +119,7 @@ public final class AdmissionChain implements AutoCloseable {
     this.hooks = new AdmissionHooks(options.admission(), options.time(), thread, timers);
     this.planes = planes;
     this.timers = timers;
-    this.turns = new ReviewTurns(timers);
+    this.turns = new ReviewQueue(timers);
     this.time = options.time();
     this.volumes = options.placement().volumes();
     this.bytes =

@@ -13,7 +13,7 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
-import io.swarm4j.volume.internal.SecondWriters;
+import io.swarm4j.volume.internal.ConcurrentVolumeWriters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +75,7 @@ public final class ReferenceWarnings {
    */
   public static List<String> ofSettings(State state, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
-    String writers = SecondWriters.warning(spec);
+    String writers = ConcurrentVolumeWriters.warning(spec);
     if (!writers.isEmpty()) {
       warnings.add(spec.name() + ": " + writers);
     }

@@ -12,7 +12,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ImageSupport;
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.model.internal.WorkerLabels;
 import java.util.HashSet;
 import java.util.List;
@@ -183,7 +183,7 @@ public record RestrictedProfile(
           "allowing",
           field,
           "the path of a field without indexes, such as ServiceSpec.task.logDriver"
-              + Nearest.setting(field, known)
+              + NameSuggestions.setting(field, known)
                   .map(near -> "; did you mean " + near + "?")
                   .orElse(""));
       more.add(field);

@@ -14,7 +14,7 @@ import io.swarm4j.internal.LabelWarnings;
 import io.swarm4j.internal.admission.ManagerQuorum;
 import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.internal.explain.LeavingTasks;
-import io.swarm4j.internal.explain.NodeStanding;
+import io.swarm4j.internal.explain.NodeExplainer;
 import io.swarm4j.internal.plan.DryRun;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Drain;
@@ -273,7 +273,7 @@ public record NodesApi(Host host) implements Nodes {
 
   @Override
   public NodeAccount explain(Node node, View state) {
-    return new NodeStanding(state, host.network().portProblems(), host.placement(), host.now())
+    return new NodeExplainer(state, host.network().portProblems(), host.placement(), host.now())
         .account(node);
   }
 

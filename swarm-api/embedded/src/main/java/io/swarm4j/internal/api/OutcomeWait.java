@@ -54,7 +54,7 @@ final class OutcomeWait {
   private final Duration timeout;
   private final Duration steady;
   private final CompletableFuture<Map<ServiceId, Convergence>> result = new CompletableFuture<>();
-  private final @Nullable DeadEnd deadEnd;
+  private final @Nullable StuckStackDetector deadEnd;
   private final MonotonicTime start;
   private AutoCloseable watch = () -> {};
   private Timer next = Timer.NONE;
@@ -73,7 +73,7 @@ final class OutcomeWait {
       Set<ServiceId> toComplete,
       Duration timeout,
       Duration steady,
-      @Nullable DeadEnd deadEnd) {
+      @Nullable StuckStackDetector deadEnd) {
     this.host = host;
     this.loop = host.watches().loop();
     this.services = services;
@@ -101,7 +101,7 @@ final class OutcomeWait {
       Set<ServiceId> toComplete,
       Duration timeout,
       Duration steady,
-      @Nullable DeadEnd deadEnd) {
+      @Nullable StuckStackDetector deadEnd) {
     OutcomeWait wait = new OutcomeWait(host, services, toComplete, timeout, steady, deadEnd);
     host.watches().untilClosed(wait.result);
     wait.loop.execute(wait::begin);

@@ -14,7 +14,7 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
-import io.swarm4j.internal.explain.Tally;
+import io.swarm4j.internal.explain.TaskTally;
 import io.swarm4j.internal.plan.DryRun;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
@@ -437,7 +437,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   @Override
   public ServiceHealth health(String service) {
     Service found = get(service);
-    return host.convergenceOf(host.view(), found, Tally.DEFAULT_STEADY_TIME).health(found);
+    return host.convergenceOf(host.view(), found, TaskTally.DEFAULT_STEADY_TIME).health(found);
   }
 
   @Override
@@ -451,17 +451,17 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
     if (host.isTenant() && !service.scope().equals(host.scope())) {
       throw new NotFoundException("scope " + host.scope() + " has no such service");
     }
-    return host.convergenceOf(state, service, Tally.DEFAULT_STEADY_TIME).account(service);
+    return host.convergenceOf(state, service, TaskTally.DEFAULT_STEADY_TIME).account(service);
   }
 
   @Override
   public Convergence await(String service, Duration timeout) {
-    return await(service, timeout, Tally.DEFAULT_STEADY_TIME);
+    return await(service, timeout, TaskTally.DEFAULT_STEADY_TIME);
   }
 
   @Override
   public CompletionStage<Convergence> awaitAsync(String service, Duration timeout) {
-    return awaitAsync(service, timeout, Tally.DEFAULT_STEADY_TIME);
+    return awaitAsync(service, timeout, TaskTally.DEFAULT_STEADY_TIME);
   }
 
   @Override

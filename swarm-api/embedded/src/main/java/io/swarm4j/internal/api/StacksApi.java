@@ -13,7 +13,7 @@ import io.swarm4j.compose.Warning;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
-import io.swarm4j.internal.explain.Tally;
+import io.swarm4j.internal.explain.TaskTally;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Names;
 import io.swarm4j.model.Node.NodeState;
@@ -310,12 +310,12 @@ public record StacksApi(Host host) implements Stacks {
     List<ServiceId> ids = services.stream().map(Service::id).toList();
     Set<ServiceId> oneShots =
         services.stream()
-            .filter(service -> OneShots.includes(host, service.spec()))
+            .filter(service -> SeedServices.includes(host, service.spec()))
             .map(Service::id)
             .collect(Collectors.toSet());
     return host.forUsers(
         OutcomeWait.begin(
-                host, ids, oneShots, timeout, Tally.DEFAULT_STEADY_TIME, new DeadEnd(host, ids))
+                host, ids, oneShots, timeout, TaskTally.DEFAULT_STEADY_TIME, new StuckStackDetector(host, ids))
             .thenApply(outcomes -> named(services, outcomes)));
   }
 

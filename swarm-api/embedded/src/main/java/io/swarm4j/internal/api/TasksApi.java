@@ -8,7 +8,7 @@ import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.explain.PlacementModels;
-import io.swarm4j.internal.explain.TaskStanding;
+import io.swarm4j.internal.explain.TaskExplainer;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UsageReport;
 import io.swarm4j.scheduler.Explanation;
@@ -49,7 +49,7 @@ public record TasksApi(Host host) implements Tasks {
     PlacementModels placement = host.placement();
     Instant now = host.now();
     return PlacementModels.shown(placement.explain(task, state, now), state)
-        .withAccount(new TaskStanding(state, placement, now).account(task));
+        .withAccount(new TaskExplainer(state, placement, now).account(task));
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.SwarmVolumes;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.explain.VolumeStanding;
+import io.swarm4j.internal.explain.VolumeExplainer;
 import io.swarm4j.model.Account;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.Confinement;
@@ -32,7 +32,7 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
   @Override
   public Account explain(String volume) {
     View view = engine.view();
-    return VolumeStanding.account(view, Lookup.volume(VolumeCatalog.all(view), volume));
+    return VolumeExplainer.account(view, Lookup.volume(VolumeCatalog.all(view), volume));
   }
 
   @Override

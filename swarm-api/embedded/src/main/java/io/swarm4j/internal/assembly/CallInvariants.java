@@ -28,7 +28,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Checks the guarantees of the Java API in a simulation. It compares what the simulated clients in
- * {@link StoryCallers} observe with what the swarm has committed.
+ * {@link ScenarioClients} observe with what the swarm has committed.
  */
 public final class CallInvariants {
   public static final String AT_MOST_ONCE = "a call or run starts one run at most";
@@ -77,7 +77,7 @@ public final class CallInvariants {
             .sorted(Comparator.comparingInt(JobRun::iteration))
             .forEach(run -> started(run, commit.at()));
       }
-      if (change.before() instanceof StoredRecord old && old.kind().equals(StoryCallers.ORDER)) {
+      if (change.before() instanceof StoredRecord old && old.kind().equals(ScenarioClients.ORDER)) {
         orderReplacedIn.put(text(old), revision);
       }
       if (change.after() instanceof StoredRecord record) {
@@ -108,18 +108,18 @@ public final class CallInvariants {
 
   private void stored(StoredRecord record, View state) {
     switch (record.kind()) {
-      case StoryCallers.ORDER -> orderCreatedAt.put(text(record), record.meta().createdAt());
-      case StoryCallers.CHARGE -> {
-        if (state.record(RecordId.of(Scope.DEFAULT, StoryCallers.LINE, record.name())) == null) {
+      case ScenarioClients.ORDER -> orderCreatedAt.put(text(record), record.meta().createdAt());
+      case ScenarioClients.CHARGE -> {
+        if (state.record(RecordId.of(Scope.DEFAULT, ScenarioClients.LINE, record.name())) == null) {
           breach.accept(OWNERS, "charge " + record.name() + " is stored without its line");
         }
       }
-      case StoryCallers.CLAIM -> {
-        if (StoryCallers.holders(state, text(record)) > 1) {
+      case ScenarioClients.CLAIM -> {
+        if (ScenarioClients.holders(state, text(record)) > 1) {
           breach.accept(HOOKS, "two records claim " + text(record));
         }
       }
-      case StoryCallers.CURSOR -> {
+      case ScenarioClients.CURSOR -> {
         if (cancelled.contains(record.name())) {
           breach.accept(CANCELLED, "write " + record.name() + " is stored after its cancellation");
         }
@@ -163,7 +163,7 @@ public final class CallInvariants {
 
   void atRest(View view) {
     Map<String, String> orders = new HashMap<>();
-    view.records(StoryCallers.ORDER).forEach(order -> orders.put(order.name(), text(order)));
+    view.records(ScenarioClients.ORDER).forEach(order -> orders.put(order.name(), text(order)));
     watches.stream()
         .filter(watch -> !watch.orders.equals(orders))
         .forEach(

@@ -30,7 +30,7 @@ record MemberGroup(SwarmOptions options, List<ManagerAssembly> members) implemen
       reversed.forEach(Closeables::quietly);
       return;
     }
-    rest();
+    stopReconcilers();
     ThreadFactory threads = options.time().newThreads("swarm-" + options.name() + "-close");
     List<Thread> closing = new ArrayList<>();
     for (ManagerAssembly member : members) {
@@ -48,7 +48,7 @@ record MemberGroup(SwarmOptions options, List<ManagerAssembly> members) implemen
    * commits. Without this step, a manager that becomes leader during the shutdown would start its
    * reconcilers, and their changes could no longer be committed.
    */
-  private void rest() {
+  private void stopReconcilers() {
     CompletableFuture<?>[] resting =
         members.stream()
             .map(member -> member.manager().rest().toCompletableFuture())

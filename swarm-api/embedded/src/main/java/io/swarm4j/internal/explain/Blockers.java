@@ -85,8 +85,8 @@ final class Blockers {
       return "its update is paused";
     }
     if (!service.spec().mode().isJob()
-        && !Tally.isChanging(view, service)
-        && Tally.of(view, service, Duration.ZERO).isGivenUp()) {
+        && !TaskTally.isChanging(view, service)
+        && TaskTally.of(view, service, Duration.ZERO).isGivenUp()) {
       return Convergences.givenUp(view, service);
     }
     return "";
@@ -116,7 +116,7 @@ final class Blockers {
     }
     List<Task> behind = behind(view, service);
     boolean nowhere =
-        global && !others && !service.spec().mode().isJob() && Tally.wanted(view, service) == 0;
+        global && !others && !service.spec().mode().isJob() && TaskTally.wanted(view, service) == 0;
     if (behind.isEmpty()
         ? !nowhere
         : !behind.stream().allMatch(task -> isStuck(view, service, task))) {
@@ -130,7 +130,7 @@ final class Blockers {
   private static List<Task> behind(View view, Service service) {
     return view.tasksOf(service.id()).stream()
         .filter(task -> task.isDesiredAlive() && !task.state().isTerminal())
-        .filter(task -> !Tally.runs(view, service, task))
+        .filter(task -> !TaskTally.runs(view, service, task))
         .toList();
   }
 

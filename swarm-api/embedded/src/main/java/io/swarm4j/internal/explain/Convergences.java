@@ -25,7 +25,7 @@ import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.SecondWriters;
+import io.swarm4j.volume.internal.ConcurrentVolumeWriters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,7 +81,9 @@ public record Convergences(
     if (service.spec().mode().isJob()) {
       return judgeJob(service).outcome();
     }
-    return isInProgress(service) ? null : judge(service, Tally.of(view, service, steady)).outcome();
+    return isInProgress(service)
+        ? null
+        : judge(service, TaskTally.of(view, service, steady)).outcome();
   }
 
   /**
@@ -92,7 +94,7 @@ public record Convergences(
   private boolean isInProgress(Service service) {
     UpdateStatus update = service.updateStatus();
     if (update == null || update.state() == UpdateStatus.State.COMPLETED) {
-      return Tally.isChanging(view, service);
+      return TaskTally.isChanging(view, service);
     }
     return update.state() == UpdateStatus.State.UPDATING
         || update.state() == UpdateStatus.State.ROLLBACK_STARTED;
@@ -116,7 +118,7 @@ public record Convergences(
       Instant due = steadyAt(service, service.hold());
       return due.isAfter(now) ? due : Instant.MAX;
     }
-    Tally tally = Tally.of(view, service, steady);
+    TaskTally tally = TaskTally.of(view, service, steady);
     return tally.isReached(service) && tally.steadyAt().isAfter(now)
         ? tally.steadyAt()
         : Instant.MAX;
@@ -143,7 +145,7 @@ public record Convergences(
     }
     List<Problem> problems = new ArrayList<>(problems(service));
     problems.add(new Problem(null, service.name(), TaskState.PENDING, null, paused));
-    Tally tally = Tally.of(view, service, steady);
+    TaskTally tally = TaskTally.of(view, service, steady);
     return new Verdict(
         Standing.STOPPED,
         paused,
@@ -151,7 +153,7 @@ public record Convergences(
         new Convergence.TimedOut(Duration.ZERO, tally.running(), tally.wanted(), problems));
   }
 
-  private Verdict judge(Service service, Tally tally) {
+  private Verdict judge(Service service, TaskTally tally) {
     UpdateStatus update = service.updateStatus();
     if (update != null && service.hold() != null) {
       Hold hold = service.hold();
@@ -329,7 +331,7 @@ public record Convergences(
     }
     Problem problem =
         new Problem(null, service.name(), TaskState.RUNNING, null, "no manager leads the swarm");
-    return new Convergence.TimedOut(waited, 0, Tally.wanted(view, service), List.of(problem));
+    return new Convergence.TimedOut(waited, 0, TaskTally.wanted(view, service), List.of(problem));
   }
 
   /**
@@ -343,7 +345,7 @@ public record Convergences(
   /** Returns an explanation of a service's status, with its task counts and problems. */
   public ServiceAccount account(Service service) {
     boolean job = service.spec().mode().isJob();
-    Tally tally = Tally.of(view, service, steady);
+    TaskTally tally = TaskTally.of(view, service, steady);
     Verdict verdict = blocked(service);
     if (verdict == null) {
       verdict = job ? judgeJob(service) : judge(service, tally);
@@ -366,7 +368,7 @@ public record Convergences(
    */
   private List<Problem> problemsAndRemarks(Service service, boolean converged) {
     List<Problem> all = new ArrayList<>(converged ? remarks(service) : problems(service));
-    String writers = SecondWriters.warning(service.spec());
+    String writers = ConcurrentVolumeWriters.warning(service.spec());
     if (!writers.isEmpty() && (converged || !all.isEmpty())) {
       all.add(new Problem(null, service.name(), TaskState.RUNNING, null, writers));
     }
@@ -378,7 +380,7 @@ public record Convergences(
    * without their volume data, and tasks that are stuck stopping.
    */
   private List<Problem> remarks(Service service) {
-    List<Problem> all = new ArrayList<>(VolumeStanding.awayFromData(view, service));
+    List<Problem> all = new ArrayList<>(VolumeExplainer.awayFromData(view, service));
     all.addAll(ServiceProblems.stopping(view, service));
     view.tasksOf(service.id()).stream()
         .filter(task -> task.isDesiredAlive() && !StaleImages.noteOf(task).isEmpty())
@@ -409,9 +411,10 @@ public record Convergences(
       TaskHealth health = task.status().health();
       if (task.isDesiredAlive() && !task.state().isTerminal() && !service.isCanary(task)) {
         running += task.state() == TaskState.RUNNING ? 1 : 0;
-        if (Tally.serves(view, task) && !Tally.isInCrashLoop(view, service, task.slot(), now)) {
+        if (TaskTally.serves(view, task)
+            && !TaskTally.isInCrashLoop(view, service, task.slot(), now)) {
           ready++;
-          outdated += Tally.runs(view, service, task) ? 0 : 1;
+          outdated += TaskTally.runs(view, service, task) ? 0 : 1;
         }
         starting += task.state().isBefore(TaskState.RUNNING) ? 1 : 0;
         unhealthy += health != null && health.state() == TaskHealth.State.UNHEALTHY ? 1 : 0;
@@ -419,7 +422,7 @@ public record Convergences(
     }
     ScheduleDelay delay = ScheduleDelay.of(service, view.tasksOf(service.id()), now);
     return new ServiceHealth(
-        Tally.wanted(view, service),
+        TaskTally.wanted(view, service),
         running,
         ready,
         starting,

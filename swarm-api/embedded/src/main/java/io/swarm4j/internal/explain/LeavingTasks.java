@@ -142,7 +142,7 @@ public final class LeavingTasks {
   }
 
   private String budget(Service service) {
-    int wanted = Tally.wanted(view, service);
+    int wanted = TaskTally.wanted(view, service);
     int most = MovePolicy.orDefault(service.spec().labels()).maxMissing().of(wanted);
     return most == 0
         ? service.name()

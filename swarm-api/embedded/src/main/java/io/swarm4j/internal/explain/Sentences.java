@@ -36,7 +36,7 @@ public final class Sentences {
    * Returns the message that the tasks remaining on a drained node will be stopped at the given
    * deadline.
    */
-  public static String rest(Instant until) {
+  public static String drainDeadline(Instant until) {
     return "the rest will be stopped at " + until.truncatedTo(ChronoUnit.SECONDS);
   }
 

@@ -88,13 +88,13 @@ public final class ServiceProblems {
     boolean proven = false;
     Task failed = null;
     for (Task task : tasks) {
-      boolean runs = task.isDesiredAlive() && Tally.runs(view, service, task);
+      boolean runs = task.isDesiredAlive() && TaskTally.runs(view, service, task);
       proven |= runs && !task.meta().updatedAt().plus(steady).isAfter(now);
       if (TaskEnds.isOwnFailure(task)) {
         failed = task;
       }
     }
-    proven = proven && !Tally.stableAt(view, service, tasks, steady).isAfter(now);
+    proven = proven && !TaskTally.stableAt(view, service, tasks, steady).isAfter(now);
     if (failed != null && !proven) {
       TaskStatus shown = TaskErrors.forExplanation(view, failed);
       add(failed.withStatus(shown), WaitReasons.error(shown) + checkOutput(failed));
@@ -103,7 +103,7 @@ public final class ServiceProblems {
       if (task.isDesiredAlive() && task != failed && !task.state().isTerminal()) {
         if (!task.status().isServing()) {
           add(task, waits.of(task) + checkOutput(task) + earlyExit(tasks, task));
-        } else if (!Tally.runs(view, service, task)) {
+        } else if (!TaskTally.runs(view, service, task)) {
           add(task, superseded(task));
         } else if (!proven) {
           Duration life = Duration.between(task.meta().updatedAt(), now);
@@ -160,7 +160,8 @@ public final class ServiceProblems {
    * status could report the reason.
    */
   private void nodes() {
-    if (!(service.spec().mode() instanceof ServiceMode.Global) || Tally.wanted(view, service) > 0) {
+    if (!(service.spec().mode() instanceof ServiceMode.Global)
+        || TaskTally.wanted(view, service) > 0) {
       return;
     }
     List<Node> fit =

@@ -64,7 +64,7 @@ public final class WaitReasons {
           placements.computeIfAbsent(
               task.serviceId() + "/" + task.specVersion() + "/" + task.nodeId(),
               same -> obstacles.of(task));
-      return text.isEmpty() ? error(task.status()) : VolumeStanding.withData(view, task, text);
+      return text.isEmpty() ? error(task.status()) : VolumeExplainer.withData(view, task, text);
     } else if (reason instanceof Reason.AwaitingHealth health) {
       String why = TaskErrors.forExplanation(view, task).err();
       return health.detail() + (why.isEmpty() ? "" : ": " + why);

@@ -26,13 +26,13 @@ final class DatagramRelay implements RelayLoop.Relay {
 
   private final RelayLoop loop;
   private final Rules rules;
-  private final Callers callers;
+  private final RelaySockets callers;
   private final Supplier<Route> routes;
   private final DatagramChannel port;
   private final InetSocketAddress address;
   private final Map<SocketAddress, Flow> flows = new HashMap<>();
 
-  private DatagramRelay(RelayLoop loop, Rules rules, Callers callers, Supplier<Route> routes)
+  private DatagramRelay(RelayLoop loop, Rules rules, RelaySockets callers, Supplier<Route> routes)
       throws IOException {
     this.loop = loop;
     this.rules = rules;
@@ -47,7 +47,8 @@ final class DatagramRelay implements RelayLoop.Relay {
    *
    * @param routes supplies the current destination of the relay
    */
-  static DatagramRelay open(RelayLoop loop, Rules rules, Callers callers, Supplier<Route> routes)
+  static DatagramRelay open(
+      RelayLoop loop, Rules rules, RelaySockets callers, Supplier<Route> routes)
       throws IOException {
     DatagramRelay relay = new DatagramRelay(loop, rules, callers, routes);
     loop.add(relay);
@@ -96,7 +97,7 @@ final class DatagramRelay implements RelayLoop.Relay {
     if (flow == null && route.target() != null) {
       flow = new Flow(sender, route, route.target());
       flows.put(sender, flow);
-      callers.put(flow.calling, new Callers.Caller(route, chosen -> {}));
+      callers.put(flow.calling, new RelaySockets.Caller(route, chosen -> {}));
       loop.add(flow);
     }
     return flow;

@@ -93,7 +93,7 @@ public final class FaultInjection implements AutoCloseable {
    * lose its leadership while an injected fault has stopped or frozen the manager.
    */
   public Log soleLog(Log log) {
-    return new SoleLog(log, rules, managers.get(0));
+    return new SingleManagerLog(log, rules, managers.get(0));
   }
 
   /**

@@ -4,7 +4,7 @@ import io.swarm4j.Faults;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
-import io.swarm4j.internal.faults.Rule.Effect;
+import io.swarm4j.internal.faults.TrafficRule.Effect;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
@@ -35,8 +35,9 @@ import org.slf4j.LoggerFactory;
  * Methods that kill a task or restart a node also wait until the managers have noticed.
  *
  * <p>A network fault is rejected if some task could bypass it, because it would then apply only in
- * part. See {@link Coverage}. The outgoing connections of a native program cannot be intercepted,
- * so a test may have to declare with {@link #serverOnly} that such a program opens none.
+ * part. See {@link FaultCoverage}. The outgoing connections of a native program cannot be
+ * intercepted, so a test may have to declare with {@link #serverOnly} that such a program opens
+ * none.
  */
 final class FaultsApi implements Faults {
   private static final Logger LOG = LoggerFactory.getLogger(FaultsApi.class);
@@ -47,7 +48,7 @@ final class FaultsApi implements Faults {
   private final Rules rules;
   private final LocalTasks tasks;
   private final NodePower power;
-  private final Coverage coverage;
+  private final FaultCoverage coverage;
   private final FaultEffectWaiter settling;
   private final TaskSignals signals;
   private final List<ActiveFault> activeFaults = new CopyOnWriteArrayList<>();
@@ -66,7 +67,7 @@ final class FaultsApi implements Faults {
     this.rules = settling.rules();
     this.tasks = settling.tasks();
     this.power = settling.power();
-    this.coverage = new Coverage(views, tasks, hasRelays);
+    this.coverage = new FaultCoverage(views, tasks, hasRelays);
     this.signals = new TaskSignals(waiting);
     tasks.onEnd(task -> activeFaults.forEach(fault -> fault.noteIfMissed(task)));
   }
@@ -114,12 +115,12 @@ final class FaultsApi implements Faults {
    * Returns one rule for each direction between two groups of peers. If a pair of peers matches
    * both directions, only the first rule applies, so that the effect is not counted twice.
    */
-  private static List<Rule> bothWays(
+  private static List<TrafficRule> bothWays(
       Predicate<Peer> one, Predicate<Peer> other, Effect effect, long amount) {
     BiPredicate<Peer, Peer> there = direction(one, other);
     return List.of(
-        new Rule(there, effect, amount),
-        new Rule(direction(other, one).and(there.negate()), effect, amount));
+        new TrafficRule(there, effect, amount),
+        new TrafficRule(direction(other, one).and(there.negate()), effect, amount));
   }
 
   @Override
@@ -150,7 +151,7 @@ final class FaultsApi implements Faults {
 
   private Active oneWay(
       List<FaultTarget> named, String text, Predicate<Peer> from, Predicate<Peer> to) {
-    return onNetwork(named, text, List.of(Rule.silence(direction(from, to))));
+    return onNetwork(named, text, List.of(TrafficRule.silence(direction(from, to))));
   }
 
   @Override
@@ -158,7 +159,8 @@ final class FaultsApi implements Faults {
     return new Between(side(one), side(other));
   }
 
-  private synchronized Active onNetwork(List<FaultTarget> named, String text, List<Rule> added) {
+  private synchronized Active onNetwork(
+      List<FaultTarget> named, String text, List<TrafficRule> added) {
     requireOpen();
     if (named.size() <= 2
         && named.stream().anyMatch(side -> side.kind() == FaultTarget.Kind.APPLICATION)
@@ -186,7 +188,7 @@ final class FaultsApi implements Faults {
     String text = "freeze of " + side;
     List<LocalTask> frozen = started(side, text);
     signals.freeze(text, frozen);
-    List<Rule> added = new ArrayList<>();
+    List<TrafficRule> added = new ArrayList<>();
     if (side.kind() == FaultTarget.Kind.NODE) {
       added.add(withoutAgent(side));
       added.addAll(bothWays(side, side.negate(), Effect.SILENCE, 0));
@@ -225,8 +227,8 @@ final class FaultsApi implements Faults {
    * block traffic from or to tasks, because the node's load balancer runs independently of the
    * agent.
    */
-  private static Rule withoutAgent(FaultTarget node) {
-    return Rule.silence(
+  private static TrafficRule withoutAgent(FaultTarget node) {
+    return TrafficRule.silence(
         (from, to) -> !from.isTask() && !to.isTask() && (node.test(from) || node.test(to)));
   }
 
@@ -282,7 +284,7 @@ final class FaultsApi implements Faults {
     requireOpen();
     FaultTarget side =
         side(node, FaultTarget.Kind.NODE, "the name of a node; to stop tasks, use kill");
-    Rule dark = Rule.silence((from, to) -> side.test(from) || side.test(to));
+    TrafficRule dark = TrafficRule.silence((from, to) -> side.test(from) || side.test(to));
     return stopNode("power-off of " + side, side, dark, power::powerOff);
   }
 
@@ -290,8 +292,9 @@ final class FaultsApi implements Faults {
    * Stops a node and returns the active fault. The node's traffic is blocked first, so that its
    * peers see silence, as after a crash, instead of closed connections.
    */
-  private Active stopNode(String text, FaultTarget node, Rule silence, Predicate<String> stop) {
-    List<Rule> added = List.of(silence);
+  private Active stopNode(
+      String text, FaultTarget node, TrafficRule silence, Predicate<String> stop) {
+    List<TrafficRule> added = List.of(silence);
     rules.add(added);
     boolean stopped = false;
     try {
@@ -404,7 +407,7 @@ final class FaultsApi implements Faults {
 
   private final class ActiveFault implements Active {
     private final String text;
-    private final List<Rule> added;
+    private final List<TrafficRule> added;
     private final Target target;
     private final @Nullable FaultTarget stopped;
     private final Runnable undo;
@@ -418,7 +421,7 @@ final class FaultsApi implements Faults {
      */
     ActiveFault(
         String text,
-        List<Rule> added,
+        List<TrafficRule> added,
         Target target,
         @Nullable FaultTarget stopped,
         Runnable undo) {
@@ -441,7 +444,7 @@ final class FaultsApi implements Faults {
      * depend on a connection.
      */
     private void warnIfWithoutEffect() {
-      if (target == Target.NETWORK && added.stream().noneMatch(Rule::wasApplied)) {
+      if (target == Target.NETWORK && added.stream().noneMatch(TrafficRule::wasApplied)) {
         String warning =
             text
                 + " has affected no connection; if the test's own connections were meant, name"

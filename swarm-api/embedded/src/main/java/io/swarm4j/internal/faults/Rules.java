@@ -1,6 +1,6 @@
 package io.swarm4j.internal.faults;
 
-import io.swarm4j.internal.faults.Rule.Effect;
+import io.swarm4j.internal.faults.TrafficRule.Effect;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * Thread-safe.
  */
 final class Rules {
-  private final List<Rule> rules = new CopyOnWriteArrayList<>();
+  private final List<TrafficRule> rules = new CopyOnWriteArrayList<>();
   private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
 
   /**
@@ -25,17 +25,17 @@ final class Rules {
     watchers.remove(watcher);
   }
 
-  void add(List<Rule> more) {
+  void add(List<TrafficRule> more) {
     rules.addAll(more);
     watchers.forEach(Runnable::run);
   }
 
-  void remove(List<Rule> ended) {
+  void remove(List<TrafficRule> ended) {
     rules.removeAll(ended);
     watchers.forEach(Runnable::run);
   }
 
-  List<Rule> matching(Effect effect, Peer from, Peer to) {
+  List<TrafficRule> matching(Effect effect, Peer from, Peer to) {
     return rules.isEmpty()
         ? List.of()
         : rules.stream().filter(rule -> rule.effect() == effect && rule.applies(from, to)).toList();
@@ -64,7 +64,7 @@ final class Rules {
 
   Duration latency(Peer from, Peer to) {
     long nanos = 0;
-    for (Rule rule : matching(Effect.LATENCY, from, to)) {
+    for (TrafficRule rule : matching(Effect.LATENCY, from, to)) {
       nanos += rule.amount();
     }
     return Duration.ofNanos(nanos);

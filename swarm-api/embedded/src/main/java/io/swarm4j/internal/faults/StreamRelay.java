@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamRelay implements RelayLoop.Relay {
   private final RelayLoop loop;
   private final Rules rules;
-  private final Callers callers;
+  private final RelaySockets callers;
   private final Route route;
   private final End client;
   private final End server;
@@ -26,7 +26,7 @@ final class StreamRelay implements RelayLoop.Relay {
   private @Nullable InetSocketAddress calling;
   private boolean closed;
 
-  StreamRelay(RelayLoop loop, Rules rules, Callers callers, Route route) {
+  StreamRelay(RelayLoop loop, Rules rules, RelaySockets callers, Route route) {
     this.loop = loop;
     this.rules = rules;
     this.callers = callers;
@@ -98,7 +98,7 @@ final class StreamRelay implements RelayLoop.Relay {
         prepare(channel);
         if (route.source() != null) {
           calling = (InetSocketAddress) channel.bind(route.local()).getLocalAddress();
-          callers.put(calling, new Callers.Caller(route, this::balancedTo));
+          callers.put(calling, new RelaySockets.Caller(route, this::balancedTo));
         }
         channel.connect(route.target());
       }

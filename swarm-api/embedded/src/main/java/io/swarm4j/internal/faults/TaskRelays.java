@@ -44,8 +44,8 @@ final class TaskRelays implements BackendRelays {
   private final Rules rules;
   private final LocalTasks tasks;
   private final Routes routes;
-  private final Callers streamCallers = new Callers();
-  private final Callers datagramCallers = new Callers();
+  private final RelaySockets streamCallers = new RelaySockets();
+  private final RelaySockets datagramCallers = new RelaySockets();
   private final Map<Key, Opened> ports = new HashMap<>();
 
   private enum Use {
@@ -183,16 +183,16 @@ final class TaskRelays implements BackendRelays {
         new Key(backend, Use.DATAGRAMS, route.from(), choice.address()), () -> route, route);
   }
 
-  private Route route(Choice choice, Callers callers) throws IOException {
+  private Route route(Choice choice, RelaySockets callers) throws IOException {
     Peer backend = routes.peerOf(TaskId.parse(choice.backend()));
     Optional<Route> front =
         call(
             result -> {
-              Callers.Caller caller = callers.at(choice.client());
+              RelaySockets.Caller caller = callers.at(choice.client());
               if (caller != null && caller.route().kind() == Route.Kind.VIRTUAL) {
                 caller.balanced().accept(backend);
               }
-              result.complete(Optional.ofNullable(caller).map(Callers.Caller::route));
+              result.complete(Optional.ofNullable(caller).map(RelaySockets.Caller::route));
             });
     Peer from = front.map(Route::behindBalancer).orElseGet(() -> routes.client(choice.frontend()));
     return new Route(from, backend, Route.Kind.DIRECT, null, null, choice.address());

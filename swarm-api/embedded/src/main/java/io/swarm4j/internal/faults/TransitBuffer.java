@@ -1,6 +1,6 @@
 package io.swarm4j.internal.faults;
 
-import io.swarm4j.internal.faults.Rule.Effect;
+import io.swarm4j.internal.faults.TrafficRule.Effect;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -47,7 +47,7 @@ final class TransitBuffer {
    * @param end the byte offset up to which the chunk may be delivered
    * @param at the earliest time of the delivery
    */
-  private record Booking(List<Rule> lines, int end, Instant at) {}
+  private record Booking(List<TrafficRule> lines, int end, Instant at) {}
 
   /**
    * Creates an empty buffer.
@@ -87,7 +87,7 @@ final class TransitBuffer {
     if (!loop.isDue(first.sent().plus(rules.latency(from, to)))) {
       return null;
     }
-    List<Rule> lines = rules.matching(Effect.BANDWIDTH, from, to);
+    List<TrafficRule> lines = rules.matching(Effect.BANDWIDTH, from, to);
     if (lines.isEmpty()) {
       return data;
     }
@@ -97,15 +97,15 @@ final class TransitBuffer {
     return loop.isDue(booking.at()) ? data.limit(booking.end()) : null;
   }
 
-  private Booking reserveBandwidth(List<Rule> lines, ByteBuffer data) {
+  private Booking reserveBandwidth(List<TrafficRule> lines, ByteBuffer data) {
     int size = data.remaining();
-    for (Rule line : lines) {
+    for (TrafficRule line : lines) {
       if (divisible) {
         size = (int) Math.min(size, Math.max(1, line.amount() / SLICES_PER_SECOND));
       }
     }
     Instant at = Instant.EPOCH;
-    for (Rule line : lines) {
+    for (TrafficRule line : lines) {
       Instant passed = line.reserveBandwidth(loop.now(), size);
       at = passed.isAfter(at) ? passed : at;
     }

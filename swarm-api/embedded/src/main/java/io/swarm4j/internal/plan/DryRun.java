@@ -16,7 +16,7 @@ import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.LeavingTasks;
 import io.swarm4j.internal.explain.PlacementModels;
-import io.swarm4j.internal.explain.Tally;
+import io.swarm4j.internal.explain.TaskTally;
 import io.swarm4j.internal.network.EmbeddedNetwork;
 import io.swarm4j.internal.records.Receipts;
 import io.swarm4j.model.Drain;
@@ -42,7 +42,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
-import io.swarm4j.volume.internal.SecondWriters;
+import io.swarm4j.volume.internal.ConcurrentVolumeWriters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -236,7 +236,7 @@ public final class DryRun implements AutoCloseable {
             moves.add(
                 new ServiceMoves(
                     service.qualifiedName(),
-                    Tally.wanted(store.view(), service),
+                    TaskTally.wanted(store.view(), service),
                     course.fewestRunning,
                     course.steps));
           }
@@ -254,7 +254,7 @@ public final class DryRun implements AutoCloseable {
         store.view().in(start.confinedTo()),
         List.of(),
         placement,
-        time.now().plus(Tally.DEFAULT_STEADY_TIME),
+        time.now().plus(TaskTally.DEFAULT_STEADY_TIME),
         Duration.ZERO);
   }
 
@@ -275,7 +275,7 @@ public final class DryRun implements AutoCloseable {
         outcome == null ? convergences().timedOut(id, HORIZON) : outcome,
         Stream.of(
                 update == null || before == null ? "" : update.message(),
-                SecondWriters.warning(after.spec()))
+                ConcurrentVolumeWriters.warning(after.spec()))
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining("; ")));
   }

@@ -7,14 +7,14 @@ import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.attachments.ConnectRoutes;
 import io.swarm4j.engine.internal.attachments.ContainerAttachments;
-import io.swarm4j.engine.internal.attachments.GuestRoutes;
-import io.swarm4j.engine.internal.attachments.GuestSweep;
+import io.swarm4j.engine.internal.attachments.StaleAttachmentSweeper;
+import io.swarm4j.engine.internal.attachments.StandaloneContainerRoutes;
 import io.swarm4j.engine.internal.callers.ScopeSeat;
-import io.swarm4j.engine.internal.proxy.EngineOutlet;
+import io.swarm4j.engine.internal.proxy.EngineProxyRouter;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.internal.routes.ContainerEndRoutes;
 import io.swarm4j.engine.internal.routes.ContainerRoutes;
-import io.swarm4j.engine.internal.routes.EngineOnly;
+import io.swarm4j.engine.internal.routes.EngineOnlyErrors;
 import io.swarm4j.engine.internal.routes.EventHub;
 import io.swarm4j.engine.internal.routes.EventRoutes;
 import io.swarm4j.engine.internal.routes.ExecRoutes;
@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 public final class Endpoint implements AutoCloseable {
   private final Access access;
   private final PerSwarm<EventHub> events;
-  private final PerSwarm<GuestSweep> guests;
+  private final PerSwarm<StaleAttachmentSweeper> guests;
   private final PerSwarm<Loop> timers;
   private final ExecSessions sessions;
   private final Routes routes;
@@ -85,14 +85,14 @@ public final class Endpoint implements AutoCloseable {
     NodeSeat seat = access.seat();
     this.access = access;
     events = new PerSwarm<>(seat, hub);
-    guests = new PerSwarm<>(seat, true, swarm -> new GuestSweep(swarm, seat::detach));
+    guests = new PerSwarm<>(seat, true, swarm -> new StaleAttachmentSweeper(swarm, seat::detach));
     timers = new PerSwarm<>(seat, swarm -> seat.time().newLoop("swarm-" + swarm.name() + "-stats"));
     sessions = new ExecSessions(seat.time().newChance());
     routes = newRoutes();
   }
 
   private Routes newRoutes() {
-    Routes routes = new Routes(request -> EngineOnly.refusal(request, access));
+    Routes routes = new Routes(request -> EngineOnlyErrors.refusal(request, access));
     new SystemRoutes(access).addTo(routes);
     new SwarmRoutes(access).addTo(routes);
     FailedLookups lookups = new FailedLookups(access.seat().time());
@@ -116,7 +116,7 @@ public final class Endpoint implements AutoCloseable {
     new ReleaseRoutes(access).addTo(routes);
     if (access.engine() != null) {
       ContainerAttachments attachments = new ContainerAttachments(access, guests);
-      new GuestRoutes(access, access.engine(), attachments).addTo(routes);
+      new StandaloneContainerRoutes(access, access.engine(), attachments).addTo(routes);
       new ConnectRoutes(access, access.engine(), attachments).addTo(routes);
     }
     return routes;
@@ -140,7 +140,9 @@ public final class Endpoint implements AutoCloseable {
    */
   public Outlet outlet(OriginGuard originGuard) {
     LocalEngine engine = access.engine();
-    return engine == null ? Outlet.NONE : new EngineOutlet(access, engine, originGuard, sessions);
+    return engine == null
+        ? Outlet.NONE
+        : new EngineProxyRouter(access, engine, originGuard, sessions);
   }
 
   public Access access() {

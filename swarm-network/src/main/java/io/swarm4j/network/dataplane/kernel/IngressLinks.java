@@ -64,7 +64,7 @@ final class IngressLinks {
     task.nft(guard(config.isolation().callers()));
     // Creates the interface only if it is missing, because it may be left from before a restart of
     // the node.
-    if (!known && !isThere(task, address)) {
+    if (!known && !isUpWithAddress(task, address)) {
       config.overlays().stream()
           .filter(overlay -> overlay.subnet().contains(address))
           .forEach(ingress -> create(task, address, ingress));
@@ -92,7 +92,7 @@ final class IngressLinks {
         out + "drop");
   }
 
-  private static boolean isThere(NamespaceTools task, Ip address) {
+  private static boolean isUpWithAddress(NamespaceTools task, Ip address) {
     return task.links().all().stream()
         .filter(link -> link.name().equals(DEVICE) && link.up())
         .anyMatch(link -> link.address().startsWith(address + "/"));
@@ -151,7 +151,7 @@ final class IngressLinks {
       NetworkNamespace namespace, Ip address, Isolation isolation, List<Difference> found) {
     NamespaceTools task = new NamespaceTools(namespace, host.commands());
     String place = "interface " + DEVICE + " of the task at " + address;
-    Differences.add(place, "up", isThere(task, address) ? "up" : "", found);
+    Differences.add(place, "up", isUpWithAddress(task, address) ? "up" : "", found);
     Differences.add(
         place + ", caller ",
         isolation.callers().stream().collect(Collectors.toMap(Ip::toString, caller -> "")),

@@ -1,6 +1,6 @@
 package io.swarm4j.network.dataplane.kernel;
 
-import static io.swarm4j.network.allocator.TestSwarm.spec;
+import static io.swarm4j.network.allocator.AllocatorFixture.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.EndpointSpec;
@@ -14,8 +14,8 @@ import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.network.allocator.AllocatorOptions;
-import io.swarm4j.network.allocator.TestSwarm;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Isolation;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Target;
@@ -38,8 +38,8 @@ class IsolationPlannerTest {
           .withLabels(Map.of(NetworkLookup.ROUTER_LABEL, "true"))
           .withEndpoint(EndpointSpec.publish(PortSpec.host(443, 443)));
 
-  private final TestSwarm swarm =
-      new TestSwarm(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
+  private final AllocatorFixture swarm =
+      new AllocatorFixture(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
   private final Map<TaskId, NetworkNamespace> namespaces = new TreeMap<>();
   private Node node;
   private Task plain;

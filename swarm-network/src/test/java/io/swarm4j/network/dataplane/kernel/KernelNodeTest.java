@@ -16,8 +16,8 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.network.allocator.AllocatorOptions;
-import io.swarm4j.network.allocator.TestSwarm;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
@@ -38,12 +38,12 @@ class KernelNodeTest {
   private final VirtualTime time = new VirtualTime(1);
   private final Loop loop = time.newLoop("node");
   private final List<String> told = new ArrayList<>();
-  private final TestSwarm swarm =
-      new TestSwarm(
+  private final AllocatorFixture swarm =
+      new AllocatorFixture(
           AllocatorOptions.DEFAULT.withAddressForEveryNode(true).withCoolDown(Duration.ZERO));
   private final Network network = swarm.overlay("backend", "10.0.9.0/24");
   private final Node self = swarm.node("m1", "10.77.0.1");
-  private final Service web = swarm.service(TestSwarm.spec("web", "backend"));
+  private final Service web = swarm.service(AllocatorFixture.spec("web", "backend"));
   private KernelNode node;
   private String interfaces = "2: eth0 inet 10.77.0.1/24 brd 10.77.0.255 scope global eth0";
 
@@ -104,7 +104,7 @@ class KernelNodeTest {
   @Test
   void aTaskOfANetworkWithIpv6WaitsForBothAddressesOfTheNode() {
     Network dual = swarm.network(NetworkSpecBuilder.builder().name("dual").ipv6(true).build());
-    Service six = swarm.service(TestSwarm.spec("six", "dual"));
+    Service six = swarm.service(AllocatorFixture.spec("six", "dual"));
     Task task = swarm.reach(swarm.task(six, 1), TaskState.ASSIGNED);
     follow();
     Overlay overlay = ready(task).join().get(dual.id());
@@ -168,7 +168,8 @@ class KernelNodeTest {
   void missingInterfaceIsReportedUntilItAppears() {
     PortSpec port = new PortSpec("", Protocol.TCP, 80, 5004, PublishMode.INGRESS, List.of("eth7"));
     Service lost =
-        swarm.service(TestSwarm.spec("lost", "backend").withEndpoint(EndpointSpec.publish(port)));
+        swarm.service(
+            AllocatorFixture.spec("lost", "backend").withEndpoint(EndpointSpec.publish(port)));
     swarm.start(swarm.task(lost, 1));
     follow();
     time.advance(Duration.ofSeconds(3));

@@ -18,8 +18,8 @@ import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.network.allocator.AllocatorOptions;
-import io.swarm4j.network.allocator.TestSwarm;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.VirtualService;
@@ -42,8 +42,8 @@ import org.junit.jupiter.api.Test;
 class KernelPlannerTest {
   private static final int STEPS = 300;
 
-  private final TestSwarm swarm =
-      new TestSwarm(
+  private final AllocatorFixture swarm =
+      new AllocatorFixture(
           AllocatorOptions.DEFAULT.withAddressForEveryNode(true).withCoolDown(Duration.ZERO));
   private final Random random = new Random(1);
   private Map<String, List<Ip>> interfaces = Map.of();
@@ -113,7 +113,7 @@ class KernelPlannerTest {
       PortSpec port =
           new PortSpec("", Protocol.TCP, 80, 5000 + step, PublishMode.INGRESS, bind(step));
       swarm.service(
-          TestSwarm.spec("s" + step, step % 80 == 0 ? "front" : "back")
+          AllocatorFixture.spec("s" + step, step % 80 == 0 ? "front" : "back")
               .withEndpoint(EndpointSpec.publish(port)));
       return;
     }
@@ -148,7 +148,7 @@ class KernelPlannerTest {
   void partsOfTheConfigUnaffectedByAChangeAreReused() {
     swarm.overlay("front");
     Node node = swarm.node("m1", "10.77.0.1");
-    Service web = swarm.service(TestSwarm.spec("web", "front"));
+    Service web = swarm.service(AllocatorFixture.spec("web", "front"));
     Task task = swarm.start(swarm.task(web, 1));
     View before = swarm.view();
     KernelPlanner view = new KernelPlanner(node.id(), View.EMPTY);
@@ -157,7 +157,7 @@ class KernelPlannerTest {
     Overlay overlay = view.config(before, namespaces).overlays().get(0);
     List<VirtualService> services = view.config(before, namespaces).tasks().get(0).services();
 
-    swarm.service(TestSwarm.spec("other"));
+    swarm.service(AllocatorFixture.spec("other"));
     View after = swarm.view();
     assertThat(view.apply(changes(before, after), after)).isFalse();
     KernelConfig config = view.config(after, namespaces);
@@ -175,7 +175,7 @@ class KernelPlannerTest {
     swarm.network(NetworkSpecBuilder.builder().name("dual").ipv6(true).build());
     Node here = swarm.node("m1", "10.77.0.1");
     Node there = swarm.node("m2", "10.77.0.2");
-    Service web = swarm.service(TestSwarm.spec("web", "dual"));
+    Service web = swarm.service(AllocatorFixture.spec("web", "dual"));
     swarm.tasks(web, 1, 8).forEach(swarm::start);
     View state = swarm.view();
     Map<Node, List<Ip>> own = new HashMap<>();
@@ -213,7 +213,7 @@ class KernelPlannerTest {
   void anEncryptedOverlayIsNotThereBeforeItsKeys() {
     swarm.network(NetworkSpecBuilder.builder().name("secret").encrypted(true).build());
     Node node = swarm.node("m1", "10.77.0.1");
-    swarm.start(swarm.task(swarm.service(TestSwarm.spec("web", "secret")), 1));
+    swarm.start(swarm.task(swarm.service(AllocatorFixture.spec("web", "secret")), 1));
     View before = swarm.view();
     KernelPlanner view = new KernelPlanner(node.id(), View.EMPTY);
     view.reset(before);

@@ -60,7 +60,7 @@ public final class ConnectRoutes {
 
   private CompletionStage<Response> connect(Call call) {
     String reference = call.variable("id");
-    if (reference.matches(GuestRoutes.BUILT_IN_NETWORK_MODES)) {
+    if (reference.matches(StandaloneContainerRoutes.BUILT_IN_NETWORK_MODES)) {
       return engine.answer(call);
     }
     ObjectNode container = container(call);

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Creates and uses the placeholder tasks that hold the network addresses of standalone containers.
  * See {@link Guests} for the design.
  */
-public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
+public record ContainerAttachments(Access access, PerSwarm<StaleAttachmentSweeper> sweep) {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerAttachments.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);

@@ -3,7 +3,7 @@
  * The code calls such a container a guest. Each guest has a placeholder task, which holds the
  * guest's addresses.
  *
- * <p>Start with {@link io.swarm4j.engine.internal.attachments.GuestRoutes}.
+ * <p>Start with {@link io.swarm4j.engine.internal.attachments.StandaloneContainerRoutes}.
  */
 @NullMarked
 package io.swarm4j.engine.internal.attachments;

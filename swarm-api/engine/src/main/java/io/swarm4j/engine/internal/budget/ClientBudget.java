@@ -11,9 +11,10 @@ import java.util.regex.Pattern;
  * are exempt. The limits are derived from the heap size and the limit on open files. The remaining
  * heap and files are reserved for the swarm's state, the sessions of nodes, and operators.
  *
- * <p>{@link ClientConnections} enforces the limits on connections and uploads, and {@code Backlog}
- * enforces the limit on buffered responses. When a limit is reached, both classes close connections
- * of the scope that uses the most, so a scope with little traffic is never locked out.
+ * <p>{@link ClientConnections} enforces the limits on connections and uploads, and {@code
+ * ResponseBufferLimiter} enforces the limit on buffered responses. When a limit is reached, both
+ * classes close connections of the scope that uses the most, so a scope with little traffic is
+ * never locked out.
  *
  * @param connections the maximum total number of connections, including those of clients that have
  *     not been authenticated yet

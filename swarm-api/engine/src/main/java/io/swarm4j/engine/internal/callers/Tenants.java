@@ -69,7 +69,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   private final Swarm operator;
   private final Host whole;
   private final Loop loop;
-  private final Backlog backlog;
+  private final ResponseBufferLimiter backlog;
   private final int maxOpen;
   private final @Nullable LocalEngine engine;
   private final Semaphore turnsOfAll = new Semaphore(MAX_CONCURRENT_REQUESTS, true);
@@ -81,7 +81,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   Tenants(Swarm operator, Loop loop, ClientBudget budget, @Nullable LocalEngine engine) {
     this.engine = engine;
     this.maxOpen = budget.streamsOfScope();
-    this.backlog = new Backlog(loop, budget.bufferedBytes());
+    this.backlog = new ResponseBufferLimiter(loop, budget.bufferedBytes());
     this.loop = loop;
     this.operator = operator;
     this.whole = Access.host(operator);

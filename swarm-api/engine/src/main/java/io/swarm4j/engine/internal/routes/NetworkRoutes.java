@@ -207,7 +207,7 @@ public final class NetworkRoutes {
 
   private Response disconnect(Call call) {
     if (!namesStoppingTask(call, access)) {
-      throw Objects.requireNonNull(EngineOnly.refusal(call.request(), access));
+      throw Objects.requireNonNull(EngineOnlyErrors.refusal(call.request(), access));
     }
     find(access.member(), call.variable("id")); // This throws if the network does not exist.
     return Answers.done();

@@ -3,7 +3,7 @@ package io.swarm4j.engine.internal.routes;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.ScopePolicy;
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -50,7 +50,7 @@ final class PolicyText {
                     setting,
                     "PART=VALUE, where PART is one of "
                         + String.join(", ", PARTS)
-                        + Nearest.setting(parts[0], PARTS)
+                        + NameSuggestions.setting(parts[0], PARTS)
                             .map(near -> "; did you mean " + near + "?")
                             .orElse(""));
           };

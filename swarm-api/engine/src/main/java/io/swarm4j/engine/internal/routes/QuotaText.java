@@ -3,7 +3,7 @@ package io.swarm4j.engine.internal.routes;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeQuota.Resource;
-import io.swarm4j.model.internal.Nearest;
+import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.text.internal.AmbiguousNumbers;
 import java.math.BigDecimal;
 import java.util.Arrays;
@@ -57,7 +57,7 @@ final class QuotaText {
                     limit,
                     "RESOURCE=AMOUNT, where RESOURCE is one of "
                         + String.join(", ", names)
-                        + Nearest.setting(name, names)
+                        + NameSuggestions.setting(name, names)
                             .map(near -> "; did you mean " + near + "?")
                             .orElse("")));
   }

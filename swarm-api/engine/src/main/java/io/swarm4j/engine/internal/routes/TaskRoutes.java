@@ -96,13 +96,13 @@ public final class TaskRoutes {
     return candidates;
   }
 
-  private static boolean isOfGuest(Task task, View view) {
+  private static boolean isPlaceholderTask(Task task, View view) {
     Service service = view.service(task.serviceId());
     return service != null && GuestServices.isGuest(service.spec());
   }
 
   private static boolean matches(Task task, Filters filters, View view) {
-    return !isOfGuest(task, view)
+    return !isPlaceholderTask(task, view)
         && filters.prefix("id", task.id().toString())
         && filters.any("name", wanted -> view.nameOf(task).startsWith(wanted))
         && filters.any("desired-state", state -> state.equalsIgnoreCase(task.desiredState().text()))

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
  * A container on attachable swarm networks gets its addresses from the swarm first. Other
  * containers are passed to the engine unchanged.
  */
-public final class GuestRoutes {
+public final class StandaloneContainerRoutes {
   public static final List<String> CREATE = List.of("containers", "create");
 
   static final String BUILT_IN_NETWORK_MODES = "|default|bridge|host|none|container:.*";
@@ -37,7 +37,8 @@ public final class GuestRoutes {
   private final LocalEngine engine;
   private final ContainerAttachments attachments;
 
-  public GuestRoutes(Access access, LocalEngine engine, ContainerAttachments attachments) {
+  public StandaloneContainerRoutes(
+      Access access, LocalEngine engine, ContainerAttachments attachments) {
     this.attachments = attachments;
     this.access = access;
     this.engine = engine;

@@ -52,8 +52,8 @@ import org.slf4j.LoggerFactory;
  * from the engine's events. Calls to the engine run on the runtime's worker threads, and changes to
  * the container's networks synchronize on this object.
  */
-final class GuestContainer implements Container {
-  private static final Logger LOG = LoggerFactory.getLogger(GuestContainer.class);
+final class StandaloneContainer implements Container {
+  private static final Logger LOG = LoggerFactory.getLogger(StandaloneContainer.class);
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
@@ -84,7 +84,7 @@ final class GuestContainer implements Container {
   private volatile Consumer<@Nullable Integer> onStandstill = news -> {};
   private volatile Consumer<Ip> onAddress = news -> {};
 
-  GuestContainer(TaskContext context, DockerRuntime runtime) {
+  StandaloneContainer(TaskContext context, DockerRuntime runtime) {
     this.task = context.task().id();
     this.context = context;
     this.runtime = runtime;
@@ -97,7 +97,7 @@ final class GuestContainer implements Container {
    * @param addedTo the container's id if the container was connected to the task's network after
    *     its creation, or null if it was created with that network
    */
-  GuestContainer(TaskId task, @Nullable String addedTo, DockerRuntime runtime) {
+  StandaloneContainer(TaskId task, @Nullable String addedTo, DockerRuntime runtime) {
     this.added = addedTo != null;
     this.task = task;
     this.context = null;
@@ -176,7 +176,7 @@ final class GuestContainer implements Container {
    */
   private @Nullable String container() {
     if (id == null) {
-      runtime.tools().onEngine().findGuest(task).ifPresent(found -> id = found);
+      runtime.tools().onEngine().findStandaloneContainer(task).ifPresent(found -> id = found);
     }
     return id;
   }
@@ -343,7 +343,7 @@ final class GuestContainer implements Container {
   }
 
   private Set<String> own(InspectContainerResponse container) {
-    return GuestEndpoints.networks(container, added ? task : null);
+    return StandaloneEndpoints.networks(container, added ? task : null);
   }
 
   @Override
@@ -393,7 +393,7 @@ final class GuestContainer implements Container {
   private synchronized void leave() {
     String present = container();
     if (present != null) {
-      new GuestEndpoints(runtime.tools().engine())
+      new StandaloneEndpoints(runtime.tools().engine())
           .disconnect(present, own(runtime.tools().onEngine().inspect(present)));
     }
   }
@@ -426,7 +426,7 @@ final class GuestContainer implements Container {
           case Guests.CONNECT -> toJson(connect(command.get(1), JSON.readTree(request)));
           case Guests.DISCONNECT -> toJson(disconnect());
           default ->
-              new GuestRequest(request)
+              new StandaloneCreateRequest(request)
                   .on(prepared(), Objects.requireNonNull(context), runtime.labels(this));
         };
     streams.stdout().write(answer);
@@ -455,7 +455,8 @@ final class GuestContainer implements Container {
     added = true;
     id = container;
     Answer answer =
-        new GuestEndpoints(runtime.tools().engine()).connect(container, places.get(0), asked, task);
+        new StandaloneEndpoints(runtime.tools().engine())
+            .connect(container, places.get(0), asked, task);
     if (answer.status() == 200) {
       Objects.requireNonNull(runtime.tools().kernel())
           .await(follow(container), "access to the virtual IPs of services");

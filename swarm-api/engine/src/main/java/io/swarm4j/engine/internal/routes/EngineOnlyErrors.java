@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Creates the error responses for requests that only a container engine can serve. Each message
  * suggests an alternative.
  */
-public final class EngineOnly {
+public final class EngineOnlyErrors {
   private static final String IMAGES =
       "nodes obtain the images of services automatically, so use docker service create";
 
@@ -39,7 +39,7 @@ public final class EngineOnly {
 
   private static final Set<String> NEW = Set.of("create", "start");
 
-  private EngineOnly() {}
+  private EngineOnlyErrors() {}
 
   /**
    * Returns the error for a request that no route matches and that only a container engine could

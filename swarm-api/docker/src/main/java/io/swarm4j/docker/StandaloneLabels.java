@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Builds and reads the labels by which a node finds the standalone containers of {@link Guests} on
  * its engine.
  */
-final class GuestLabels {
-  private GuestLabels() {}
+final class StandaloneLabels {
+  private StandaloneLabels() {}
 
   /**
    * Returns the labels for a standalone container, such as one started with {@code docker run}. The

@@ -23,13 +23,13 @@ import java.util.function.ToLongFunction;
  * A naive reference implementation of placement, which scans all nodes and tasks for each decision.
  * The real engine must agree with it.
  */
-final class PlainPlacement {
+final class ReferencePlacement {
   private final View view;
   private final NodeTable lots;
   private final List<Task> held = new ArrayList<>();
   private final Set<ServiceId> seen = new HashSet<>();
 
-  PlainPlacement(View view, long seed) {
+  ReferencePlacement(View view, long seed) {
     this.view = view;
     this.lots = new NodeTable(seed);
     view.nodes().forEach(lots::put);

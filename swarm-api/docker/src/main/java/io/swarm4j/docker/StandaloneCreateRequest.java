@@ -19,12 +19,12 @@ import java.util.Map;
  * understands it. The request refers to swarm networks by their ids, while the engine knows these
  * networks under other names or not at all.
  */
-final class GuestRequest {
+final class StandaloneCreateRequest {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ObjectNode body;
 
-  GuestRequest(byte[] body) throws IOException {
+  StandaloneCreateRequest(byte[] body) throws IOException {
     this.body = (ObjectNode) JSON.readTree(body);
   }
 

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * based. Without this queue, only one of several conflicting requests would succeed in each round
  * of reviews, and a request could starve. This class is thread-safe.
  */
-final class ReviewTurns {
+final class ReviewQueue {
   private final Executor executor;
 
   /**
@@ -27,7 +27,7 @@ final class ReviewTurns {
    * Creates an empty queue. When a request completes, the next one is started on {@code executor}
    * instead of the same call stack, so that a long queue does not overflow the stack.
    */
-  ReviewTurns(Executor executor) {
+  ReviewQueue(Executor executor) {
     this.executor = executor;
   }
 

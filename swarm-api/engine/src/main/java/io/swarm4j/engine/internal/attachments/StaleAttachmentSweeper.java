@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * Watches the swarm, and releases the network attachments of standalone containers that no longer
  * exist. This class is thread-safe.
  */
-public final class GuestSweep implements AutoCloseable, ChangeFeed.Listener {
+public final class StaleAttachmentSweeper implements AutoCloseable, ChangeFeed.Listener {
   private final Swarm swarm;
   private final Consumer<ServiceId> remover;
   private AutoCloseable watch = () -> {};
@@ -28,7 +28,7 @@ public final class GuestSweep implements AutoCloseable, ChangeFeed.Listener {
    *
    * @param remover removes a placeholder service
    */
-  public GuestSweep(Swarm swarm, Consumer<ServiceId> remover) {
+  public StaleAttachmentSweeper(Swarm swarm, Consumer<ServiceId> remover) {
     this.swarm = swarm;
     this.remover = remover;
     follow();

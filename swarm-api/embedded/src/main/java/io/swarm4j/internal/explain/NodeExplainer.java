@@ -25,7 +25,7 @@ import java.util.List;
  * @param placement the source of the reasons why tasks cannot be scheduled
  * @param now the current time
  */
-public record NodeStanding(
+public record NodeExplainer(
     View view, List<PortProblem> ports, PlacementModels placement, Instant now) {
 
   /**
@@ -69,7 +69,7 @@ public record NodeStanding(
       doing =
           Sentences.left(Math.max(0, drain.tasks() - leaving.size()), drain.tasks())
               + ", "
-              + Sentences.rest(drain.until());
+              + Sentences.drainDeadline(drain.until());
       since = drain.since();
     } else if (!leaving.isEmpty()) {
       doing = Sentences.tasks(leaving.size()) + " moving to other nodes";

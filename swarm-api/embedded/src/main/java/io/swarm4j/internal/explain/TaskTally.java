@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param steadyAt the time at which the newest running task will have been up long enough to be
  *     considered stable
  */
-public record Tally(
+public record TaskTally(
     int wanted, int running, int completed, int givenUp, boolean changing, Instant steadyAt) {
 
   /**
@@ -50,7 +50,7 @@ public record Tally(
    *
    * @param steady how long a task must have been running before it counts as running
    */
-  static Tally of(View view, Service service, Duration steady) {
+  static TaskTally of(View view, Service service, Duration steady) {
     int running = 0;
     boolean changing = false;
     boolean ended = false;
@@ -69,7 +69,7 @@ public record Tally(
       }
     }
     int wanted = wanted(view, service);
-    Tally tally = new Tally(wanted, running, 0, 0, changing, steadyAt);
+    TaskTally tally = new TaskTally(wanted, running, 0, 0, changing, steadyAt);
     return ended && !changing ? tally.withEnded(view, service, steady) : tally;
   }
 
@@ -93,7 +93,7 @@ public record Tally(
    * <p>This method may also postpone {@code steadyAt}, which is the time from which the service
    * counts as stable. A task that replaces a crashed task must run for longer before it counts.
    */
-  private Tally withEnded(View view, Service service, Duration steady) {
+  private TaskTally withEnded(View view, Service service, Duration steady) {
     int done = 0;
     int lost = 0;
     Instant proven = steadyAt;
@@ -113,7 +113,7 @@ public record Tally(
         }
       }
     }
-    return new Tally(wanted, running, done, lost, changing, proven);
+    return new TaskTally(wanted, running, done, lost, changing, proven);
   }
 
   /**

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("integration")
 @Timeout(120)
-class GuestContainerTest {
+class StandaloneContainerTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
 
   private final Host host = HOSTS.host(0);

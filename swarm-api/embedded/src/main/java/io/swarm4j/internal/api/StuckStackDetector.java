@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Detects that a stack cannot converge, so that a wait for the stack can end before its timeout. An
  * instance belongs to a single wait and is confined to that wait's event loop.
  */
-final class DeadEnd {
+final class StuckStackDetector {
   /**
    * How long to keep waiting for a stack after one of its services has failed permanently. The
    * delay allows the problems of its other services to be reported too.
@@ -58,7 +58,7 @@ final class DeadEnd {
   private @Nullable MonotonicTime doomedSince;
   private @Nullable MonotonicTime crashingSince;
 
-  DeadEnd(Host host, List<ServiceId> services) {
+  StuckStackDetector(Host host, List<ServiceId> services) {
     this.host = host;
     this.services = services;
     this.embedded = !host.nodes().nodeAddresses().isEmpty();

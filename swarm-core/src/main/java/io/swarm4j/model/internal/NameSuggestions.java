@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Finds the known name that is closest to a misspelled one, for "did you mean" suggestions. */
-public final class Nearest {
+public final class NameSuggestions {
   // The minimum length of a word for which a correction is suggested. Shorter words are similar to
   // almost every candidate.
   private static final int MIN_LENGTH = 3;
   private static final int MAX_LENGTH = 40;
 
-  private Nearest() {}
+  private NameSuggestions() {}
 
   /**
    * Returns the candidate with the smallest edit distance from the word, if that distance is at

@@ -10,7 +10,7 @@ import io.swarm4j.engine.internal.ApiVersion;
 import io.swarm4j.engine.internal.OriginGuard;
 import io.swarm4j.engine.internal.TaskContainers;
 import io.swarm4j.engine.internal.attachments.ConnectRoutes;
-import io.swarm4j.engine.internal.attachments.GuestRoutes;
+import io.swarm4j.engine.internal.attachments.StandaloneContainerRoutes;
 import io.swarm4j.engine.internal.routes.ExecSessions;
 import io.swarm4j.engine.internal.routes.NetworkRoutes;
 import io.swarm4j.engine.json.FilterJson;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which requests are proxied to the node's container engine. A request is proxied unless it
  * concerns the swarm or a container on another node, or its response needs data from the swarm.
  */
-public final class EngineOutlet implements Outlet {
+public final class EngineProxyRouter implements Outlet {
   /**
    * The collections for which this server merges the swarm's entries with those of the container
    * engine.
@@ -61,7 +61,7 @@ public final class EngineOutlet implements Outlet {
   private final OriginGuard originGuard;
   private final ExecSessions sessions;
 
-  public EngineOutlet(
+  public EngineProxyRouter(
       Access access, LocalEngine engine, OriginGuard originGuard, ExecSessions sessions) {
     this.access = access;
     this.engine = engine;
@@ -107,8 +107,8 @@ public final class EngineOutlet implements Outlet {
       case "distribution" -> access.isManager();
       case "exec" -> sessions.knows(path.get(1));
       case "containers" ->
-          path.equals(GuestRoutes.CREATE)
-              || GuestRoutes.isRename(path)
+          path.equals(StandaloneContainerRoutes.CREATE)
+              || StandaloneContainerRoutes.isRename(path)
               || (!path.equals(CONTAINERS)
                   && !CONTAINER_OPERATIONS.contains(path.get(1))
                   && TaskContainers.isElsewhere(access, path.get(1)));
@@ -125,8 +125,8 @@ public final class EngineOutlet implements Outlet {
     if (access.seat().standing() != NodeSeat.Standing.ACTIVE) {
       return false;
     }
-    return path.equals(GuestRoutes.CREATE)
-        || GuestRoutes.isRename(path)
+    return path.equals(StandaloneContainerRoutes.CREATE)
+        || StandaloneContainerRoutes.isRename(path)
         || path.equals(List.of("networks", "prune"))
         || (path.get(0).equals("networks") && ConnectRoutes.isConnectOrDisconnect(path))
         || (path.get(0).equals("networks")

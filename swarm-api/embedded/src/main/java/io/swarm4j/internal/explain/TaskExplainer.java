@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param placement explains why tasks cannot be scheduled
  * @param now the current time
  */
-public record TaskStanding(View view, PlacementModels placement, Instant now) {
+public record TaskExplainer(View view, PlacementModels placement, Instant now) {
 
-  public TaskStanding {
+  public TaskExplainer {
     view = Confinement.withNodes(view);
   }
 
@@ -99,7 +99,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
       return node == null ? "the swarm is removing it" : node.hostname() + " is stopping it";
     } else if (task.status().isServing()) {
       Service service = view.service(task.serviceId());
-      return service == null || Tally.runs(view, service, task)
+      return service == null || TaskTally.runs(view, service, task)
           ? "nothing is left to do"
           : "it will be replaced by a task with the current spec";
     }

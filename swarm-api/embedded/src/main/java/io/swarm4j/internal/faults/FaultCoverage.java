@@ -22,13 +22,13 @@ import java.util.stream.Stream;
  * Finds tasks whose traffic would escape an injected network fault because it does not pass through
  * a relay. This lets the fault be rejected instead of being applied only in part. Thread-safe.
  */
-final class Coverage {
+final class FaultCoverage {
   private final Supplier<View> views;
   private final LocalTasks tasks;
   private final BooleanSupplier hasRelays;
   private final Set<String> serversOnly = ConcurrentHashMap.newKeySet();
 
-  Coverage(Supplier<View> views, LocalTasks tasks, BooleanSupplier hasRelays) {
+  FaultCoverage(Supplier<View> views, LocalTasks tasks, BooleanSupplier hasRelays) {
     this.views = views;
     this.tasks = tasks;
     this.hasRelays = hasRelays;
@@ -49,7 +49,7 @@ final class Coverage {
    * Returns the reason why one task's traffic cannot be intercepted, or an empty optional if there
    * is no such task.
    */
-  Optional<String> findBypass(List<Rule> rules) {
+  Optional<String> findBypass(List<TrafficRule> rules) {
     return tasks.live().stream().flatMap(task -> findBypass(rules, task).stream()).findFirst();
   }
 
@@ -58,7 +58,7 @@ final class Coverage {
    * optional if they would. A fault affects only the traffic that passes through a relay. A task
    * that has not started is not checked, because it has had no chance to request relays.
    */
-  Optional<String> findBypass(List<Rule> rules, LocalTask task) {
+  Optional<String> findBypass(List<TrafficRule> rules, LocalTask task) {
     View view = views.get();
     Task known = view.task(task.id());
     if (known == null || known.status().container() == null || task.addresses().isEmpty()) {
@@ -88,7 +88,7 @@ final class Coverage {
    * such as the test itself. Only services that publish a port are considered, because such a
    * client can reach no others.
    */
-  boolean reachesApplication(List<Rule> rules) {
+  boolean reachesApplication(List<TrafficRule> rules) {
     View view = views.get();
     List<Peer> published = new ArrayList<>();
     for (Service service : view.services()) {
@@ -103,7 +103,7 @@ final class Coverage {
     return published.stream().anyMatch(task -> apply(rules, application, task));
   }
 
-  private boolean concerns(List<Rule> rules, Peer task, View view) {
+  private boolean concerns(List<TrafficRule> rules, Peer task, View view) {
     return Stream.concat(peers(), nodes(view)).anyMatch(other -> apply(rules, task, other));
   }
 
@@ -113,7 +113,7 @@ final class Coverage {
    * the result is mapped to the reason why {@code task} may connect to it.
    */
   private Map<Peer, String> callable(
-      List<Rule> rules, Peer task, Map<InetSocketAddress, String> destinations, View view) {
+      List<TrafficRule> rules, Peer task, Map<InetSocketAddress, String> destinations, View view) {
     Map<Peer, String> callable = new LinkedHashMap<>();
     peersOf(task.service())
         .filter(peer -> !peer.slot().equals(task.slot()))
@@ -157,7 +157,7 @@ final class Coverage {
    * node} and {@code backend}, in the same direction.
    */
   private static boolean rulesAlsoApplyToNode(
-      List<Rule> rules, Peer task, Peer node, Peer backend) {
+      List<TrafficRule> rules, Peer task, Peer node, Peer backend) {
     return rules.stream()
         .allMatch(
             rule ->
@@ -165,7 +165,7 @@ final class Coverage {
                     && (!rule.matches(backend, task) || rule.matches(backend, node)));
   }
 
-  private static boolean apply(List<Rule> rules, Peer one, Peer other) {
+  private static boolean apply(List<TrafficRule> rules, Peer one, Peer other) {
     return !one.equals(other)
         && rules.stream().anyMatch(rule -> rule.matches(one, other) || rule.matches(other, one));
   }

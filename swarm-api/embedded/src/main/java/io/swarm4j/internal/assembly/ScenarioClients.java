@@ -35,7 +35,7 @@ import java.util.function.Function;
  * The simulated client programs of the simulator's {@code calls} scenario. They use the Java API on
  * each manager, and report their observations to {@link CallInvariants}.
  */
-public final class StoryCallers implements SimulatedCallers {
+public final class ScenarioClients implements SimulatedCallers {
   static final String ORDER = "order";
   static final String LINE = "line";
   static final String CHARGE = "charge";
@@ -62,7 +62,7 @@ public final class StoryCallers implements SimulatedCallers {
    * @param access creates the object through which a program accesses its manager's state. Tests
    *     use this function to inject defects
    */
-  public StoryCallers(
+  public ScenarioClients(
       Time time, BiConsumer<String, String> breach, Function<ReplicaBackend, StateAccess> access) {
     this.time = time;
     this.invariants = new CallInvariants(breach);
@@ -123,7 +123,7 @@ public final class StoryCallers implements SimulatedCallers {
               SwarmOptions.named("caller", time).build(), loop, state, backend, NetworkAccess.NONE);
       SwarmOptions withHook =
           SwarmOptions.named("caller", time)
-              .admission(List.of(StoryCallers::admitOneClaim))
+              .admission(List.of(ScenarioClients::admitOneClaim))
               .build();
       hooked = new Host(withHook, loop, state, backend, NetworkAccess.NONE);
       orders = records(host, ORDER);

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * policy run for ever. This class therefore accepts only a command that ends with the call of a
  * well-known client program.
  */
-final class OneShots {
+final class SeedServices {
   private static final Pattern SHELL = Pattern.compile("(.*/)?(ba|da|a)?sh");
   private static final Pattern QUOTED =
       Pattern.compile("'[^']*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|\\\\\\n|[0-9]?>&[0-9]");
@@ -30,7 +30,7 @@ final class OneShots {
               + "|kafka-topics(?:\\.sh)?|rabbitmqctl|(?:redis|valkey)-cli(?!.*(?i:subscribe|monitor)))"
               + "(?:\\s.*)?");
 
-  private OneShots() {}
+  private SeedServices() {}
 
   /** Checks whether the tasks of a service are known to exit by themselves. */
   static boolean includes(Host host, ServiceSpec spec) {

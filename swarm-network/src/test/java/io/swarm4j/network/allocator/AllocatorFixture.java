@@ -57,7 +57,7 @@ import java.util.function.UnaryOperator;
  * Managers that have only a store and an allocator. Tests play the roles of the orchestrator and
  * the agents.
  */
-public final class TestSwarm {
+public final class AllocatorFixture {
   private static final int MANAGERS = 4;
 
   private final VirtualTime time = new VirtualTime(1);
@@ -65,19 +65,19 @@ public final class TestSwarm {
   private final ArrayDeque<Manager> managers = new ArrayDeque<>();
   private final List<String> followed = new ArrayList<>();
 
-  public TestSwarm() {
+  public AllocatorFixture() {
     this(AllocatorOptions.DEFAULT.withCoolDown(Duration.ZERO));
   }
 
-  public TestSwarm(AllocatorOptions options) {
+  public AllocatorFixture(AllocatorOptions options) {
     this(options, 4096);
   }
 
-  TestSwarm(AllocatorOptions options, int fullEntry) {
+  AllocatorFixture(AllocatorOptions options, int fullEntry) {
     this(options, fullEntry, loop -> loop);
   }
 
-  TestSwarm(AllocatorOptions options, int fullEntry, UnaryOperator<Loop> wrapping) {
+  AllocatorFixture(AllocatorOptions options, int fullEntry, UnaryOperator<Loop> wrapping) {
     for (MemoryLog log : MemoryLog.group(MANAGERS)) {
       Loop loop = wrapping.apply(time.newLoop("manager"));
       Store store = new Store(loop, new SmallEntries(log, fullEntry));

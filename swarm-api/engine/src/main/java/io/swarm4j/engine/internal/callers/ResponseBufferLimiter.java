@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * waited, so a client that is still reading is less likely to be disconnected. This class is
  * thread-safe.
  */
-final class Backlog {
-  private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
+final class ResponseBufferLimiter {
+  private static final Logger LOG = LoggerFactory.getLogger(ResponseBufferLimiter.class);
 
   /**
    * The maximum size of a non-streamed response that is exempt from the limit on buffered bytes.
@@ -88,7 +88,7 @@ final class Backlog {
 
   private boolean polling;
 
-  Backlog(Loop loop, long limit) {
+  ResponseBufferLimiter(Loop loop, long limit) {
     this.loop = loop;
     this.limit = limit;
     this.warned = loop.nanoTime() - WARNING_INTERVAL;
@@ -234,7 +234,7 @@ final class Backlog {
   /**
    * A sink that tracks the bytes buffered for one client. The bytes count until the client has read
    * them, even after the stream has ended. The counters are guarded by the enclosing {@link
-   * Backlog}.
+   * ResponseBufferLimiter}.
    */
   private final class Connection extends ForwardingSink {
     private final String scope;

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 /** A Raft log with a minimal replica of the state, without a manager's other components. */
-final class TestManager implements Log.Replica, AutoCloseable {
+final class TestRaftMember implements Log.Replica, AutoCloseable {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -31,15 +31,15 @@ final class TestManager implements Log.Replica, AutoCloseable {
   private int lost;
   private UnavailableException failure;
 
-  TestManager(RaftOptions options) {
+  TestRaftMember(RaftOptions options) {
     this(new RaftLog(options));
   }
 
-  TestManager(RaftLog log) {
+  TestRaftMember(RaftLog log) {
     this.log = log;
   }
 
-  TestManager open() {
+  TestRaftMember open() {
     log.open(this);
     return this;
   }
@@ -163,7 +163,7 @@ final class TestManager implements Log.Replica, AutoCloseable {
   }
 
   /** Waits until the condition holds for this manager. */
-  synchronized void await(String what, Predicate<TestManager> condition) throws Exception {
+  synchronized void await(String what, Predicate<TestRaftMember> condition) throws Exception {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.test(this)) {
       long left = (deadline - System.nanoTime()) / 1_000_000;

@@ -12,11 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class BacklogTest {
+class ResponseBufferLimiterTest {
   private static final int LIMIT = 1_000_000;
 
   private final VirtualTime time = new VirtualTime(1);
-  private final Backlog backlog = new Backlog(time.newLoop("api"), LIMIT);
+  private final ResponseBufferLimiter backlog =
+      new ResponseBufferLimiter(time.newLoop("api"), LIMIT);
 
   @Test
   void manyScopesStayWithinOneBoundAndMakeRoomForALargerAnswer() {

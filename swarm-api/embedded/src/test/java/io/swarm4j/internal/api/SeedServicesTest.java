@@ -7,9 +7,10 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class OneShotsTest {
+class SeedServicesTest {
   private static boolean ends(String script) {
-    return OneShots.endsWithClient(ContainerSpec.of("db").withArgs(List.of("sh", "-ec", script)));
+    return SeedServices.endsWithClient(
+        ContainerSpec.of("db").withArgs(List.of("sh", "-ec", script)));
   }
 
   @ParameterizedTest

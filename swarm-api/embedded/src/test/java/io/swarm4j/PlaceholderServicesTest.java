@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests the lifetime of the placeholder service that reserves addresses for a standalone container.
  */
-class GuestServicesTest {
+class PlaceholderServicesTest {
   private static final Duration A_WHILE = Duration.ofMinutes(20);
 
   private final SimSwarm sim = SimSwarm.workers(2);
@@ -28,7 +28,7 @@ class GuestServicesTest {
     sim.close();
   }
 
-  private Task guestOn(String node) {
+  private Task placeholderTaskOn(String node) {
     sim.swarm.networks().create(NetworkSpecBuilder.builder().name("desk").attachable(true).build());
     Guests.Wish wish = new Guests.Wish("desk", null, List.of());
     Guests.Guest guest = new Guests.Guest("plain", "app", List.of(wish), List.of());
@@ -50,13 +50,13 @@ class GuestServicesTest {
   void placeholderTaskIsAssignedWhateverTheAvailabilityOfItsNode(Availability availability) {
     sim.nodes().availability("w1", availability);
 
-    stillHolds(guestOn("w1"));
+    stillHolds(placeholderTaskOn("w1"));
   }
 
   @Test
   void placeholderTaskIsNotReplacedWhenTheContainersNameIsRecorded() {
     sim.nodes().availability("w1", Availability.DRAIN);
-    Task guest = guestOn("w1");
+    Task guest = placeholderTaskOn("w1");
     var identity = new Guests.Identity(guest.serviceId(), "0123456789abcdef", "eager_euler");
 
     sim.services().update("guest", identity::in);
@@ -69,7 +69,7 @@ class GuestServicesTest {
 
   @Test
   void aDrainNeitherEndsItNorWaitsForIt() {
-    Task guest = guestOn("w1");
+    Task guest = placeholderTaskOn("w1");
 
     sim.nodes().availability("w1", Availability.DRAIN);
     sim.pass(Duration.ofSeconds(1));
@@ -85,7 +85,7 @@ class GuestServicesTest {
     var cluster = sim.swarm.view().cluster();
     sim.swarm.update(
         cluster.meta().version(), cluster.spec().withOrphanAfter(Duration.ofMinutes(1)));
-    Task guest = guestOn("w1");
+    Task guest = placeholderTaskOn("w1");
 
     sim.nodes().halt("w1");
     sim.pass(A_WHILE);

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Explains the status of volumes, and how the location of their data affects tasks. */
-public final class VolumeStanding {
+public final class VolumeExplainer {
   private static final int MAX_NAMES = 5;
   private static final String REMEDY =
       "to start without the data, release the volume or set the label"
           + " swarm4j.moves.local-data=prefers";
 
-  private VolumeStanding() {}
+  private VolumeExplainer() {}
 
   /**
    * Returns an explanation of where a volume's data is stored, and which tasks use it or wait for

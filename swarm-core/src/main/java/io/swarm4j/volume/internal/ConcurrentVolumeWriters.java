@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
  * task is still running there. Two writers destroy the files of most databases. Such a spec causes
  * only a warning, because a volume for uploads or for a cache can safely have several writers.
  */
-public final class SecondWriters {
-  private SecondWriters() {}
+public final class ConcurrentVolumeWriters {
+  private ConcurrentVolumeWriters() {}
 
   /**
    * Returns a warning if a start-first update or rollback would let two tasks write to the same

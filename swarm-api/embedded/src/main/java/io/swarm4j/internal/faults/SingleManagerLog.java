@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * manager. While a fault has stopped or frozen the manager, this wrapper takes away its leadership.
  * This class is thread-safe.
  */
-final class SoleLog implements Log, Log.Replica {
+final class SingleManagerLog implements Log, Log.Replica {
   private final Log log;
   private final Rules rules;
   private final String manager;
@@ -26,7 +26,7 @@ final class SoleLog implements Log, Log.Replica {
   private boolean offered;
   private boolean leading;
 
-  SoleLog(Log log, Rules rules, String manager) {
+  SingleManagerLog(Log log, Rules rules, String manager) {
     this.log = log;
     this.rules = rules;
     this.manager = manager;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Maps the local address of each relay's outgoing socket to the route that the socket serves. This
  * identifies the task behind a relayed connection or datagram. Thread-safe.
  */
-final class Callers {
+final class RelaySockets {
   private final Map<InetSocketAddress, Caller> bySocket = new ConcurrentHashMap<>();
 
   /**

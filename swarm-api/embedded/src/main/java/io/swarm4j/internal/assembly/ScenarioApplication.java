@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  * The sample application that the simulator uses to test transactions and controllers, together
  * with the invariants that its records must satisfy.
  */
-public final class StoryPlatform implements SimulatedPlatform {
+public final class ScenarioApplication implements SimulatedPlatform {
   private static final int MAX_APPS = 2;
   private static final Records.Codec<Integer> NUMBER =
       Records.Codec.of(
@@ -44,7 +44,7 @@ public final class StoryPlatform implements SimulatedPlatform {
   private final Records<Integer> apps;
   private final Records<Integer> commits;
 
-  public StoryPlatform(Time time, ReplicaBackend backend) {
+  public ScenarioApplication(Time time, ReplicaBackend backend) {
     SwarmOptions options = SwarmOptions.named("platform", time).build();
     this.loop = time.newLoop("platform");
     this.host = new Host(options, loop, backend, backend, NetworkAccess.NONE).confined();

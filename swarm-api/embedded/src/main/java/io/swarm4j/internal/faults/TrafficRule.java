@@ -7,7 +7,7 @@ import java.util.function.BiPredicate;
 /**
  * The effect of an injected fault on the traffic in one direction. Rules are compared by identity.
  */
-final class Rule {
+final class TrafficRule {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   /**
@@ -37,14 +37,14 @@ final class Rule {
     BANDWIDTH
   }
 
-  Rule(BiPredicate<Peer, Peer> direction, Effect effect, long amount) {
+  TrafficRule(BiPredicate<Peer, Peer> direction, Effect effect, long amount) {
     this.direction = direction;
     this.effect = effect;
     this.amount = amount;
   }
 
-  static Rule silence(BiPredicate<Peer, Peer> direction) {
-    return new Rule(direction, Effect.SILENCE, 0);
+  static TrafficRule silence(BiPredicate<Peer, Peer> direction) {
+    return new TrafficRule(direction, Effect.SILENCE, 0);
   }
 
   boolean matches(Peer from, Peer to) {

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A container's labels cannot be changed. An endpoint that is added after the container's
  * creation therefore stores the id of its task in the endpoint's driver options.
  */
-final class GuestEndpoints {
+final class StandaloneEndpoints {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String OPTIONS = "DriverOpts";
 
   private final EngineConnection engine;
 
-  GuestEndpoints(EngineConnection engine) {
+  StandaloneEndpoints(EngineConnection engine) {
     this.engine = engine;
   }
 
@@ -55,7 +55,7 @@ final class GuestEndpoints {
   static boolean isOnOverlay(Container container) {
     ContainerNetworkSettings settings = container.getNetworkSettings();
     return settings != null
-        && settings.getNetworks().keySet().stream().anyMatch(GuestEndpoints::isOfSwarm);
+        && settings.getNetworks().keySet().stream().anyMatch(StandaloneEndpoints::isOfSwarm);
   }
 
   private List<TaskId> tasksOf(String container) {
@@ -113,7 +113,7 @@ final class GuestEndpoints {
    * @param asked the endpoint settings from the client's request
    */
   Answer connect(String container, NetworkEndpoint place, JsonNode asked, TaskId task) {
-    ObjectNode config = GuestRequest.in(place, asked);
+    ObjectNode config = StandaloneCreateRequest.in(place, asked);
     config.withObjectProperty(OPTIONS).put(GuestServices.LABEL, task.toString());
     if (engine.supportsApi(1, 48) && config.path("GwPriority").asInt() == 0) {
       // Keep the container's default gateway, so that its open connections survive.
