@@ -31,6 +31,9 @@ module io.swarm4j.core {
       io.swarm4j.node;
   exports io.swarm4j.assembly.internal to
       io.swarm4j,
+      io.swarm4j.node;
+  exports io.swarm4j.write.internal to
+      io.swarm4j,
       io.swarm4j.micrometer,
       io.swarm4j.node;
   exports io.swarm4j.dispatcher to

@@ -17,6 +17,7 @@ final class Modules {
           "dispatcher",
           "agent",
           "assembly",
+          "write",
           "formation",
           "security",
           "event",

@@ -1,6 +1,5 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.assembly.internal.SimulatedCallers;
 import io.swarm4j.assembly.internal.SimulatedCallers.Action;
 import io.swarm4j.model.JobPolicy;
@@ -8,6 +7,7 @@ import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.time.Chance;
+import io.swarm4j.write.internal.Forwarder;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.swarm4j.sim;
 
 import static java.util.Objects.requireNonNull;
 
-import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.model.Node;
 import io.swarm4j.sim.internal.Operation;
 import io.swarm4j.sim.internal.Operation.Kind;
 import io.swarm4j.sim.internal.RegisterClient;
 import io.swarm4j.sim.internal.Workload;
 import io.swarm4j.time.Chance;
+import io.swarm4j.write.internal.Forwarder;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

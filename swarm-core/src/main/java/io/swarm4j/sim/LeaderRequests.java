@@ -1,12 +1,12 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.assembly.internal.Forwarder;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.write.internal.Forwarder;
+import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.assembly.internal.LeaderLink;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
+import io.swarm4j.write.internal.LeaderLink;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;

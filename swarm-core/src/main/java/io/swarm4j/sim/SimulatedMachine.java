@@ -2,14 +2,14 @@ package io.swarm4j.sim;
 
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.assembly.internal.ManagerAssembly;
-import io.swarm4j.assembly.internal.ReadBarrier;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.time.Loop;
+import io.swarm4j.write.internal.Forwarder;
+import io.swarm4j.write.internal.ReadBarrier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.assembly.internal.SimulatedPlatform;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.Failures;
+import io.swarm4j.write.internal.Forwarder;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

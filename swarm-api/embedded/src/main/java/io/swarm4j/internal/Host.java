@@ -2,7 +2,6 @@ package io.swarm4j.internal;
 
 import io.swarm4j.ImageResolver;
 import io.swarm4j.PortProblem;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.internal.api.OptimisticUpdates;
@@ -22,6 +21,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.OpenOperations;
+import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

@@ -1,8 +1,6 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.Convergence;
-import io.swarm4j.assembly.internal.Forwarder;
-import io.swarm4j.assembly.internal.ReadBarrier;
 import io.swarm4j.assembly.internal.SimulatedApplication;
 import io.swarm4j.assembly.internal.SimulatedCallers;
 import io.swarm4j.assembly.internal.SimulatedPlatform;
@@ -11,8 +9,8 @@ import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.internal.api.Registers;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.assembly.ReplicaBackend;
-import io.swarm4j.internal.assembly.ScenarioClients;
 import io.swarm4j.internal.assembly.ScenarioApplication;
+import io.swarm4j.internal.assembly.ScenarioClients;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.TaskTally;
@@ -39,6 +37,8 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Time;
+import io.swarm4j.write.internal.Forwarder;
+import io.swarm4j.write.internal.ReadBarrier;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.swarm4j.internal;
 
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
@@ -8,6 +7,7 @@ import io.swarm4j.store.StoreCounts;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
+import io.swarm4j.write.internal.RequestContext;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

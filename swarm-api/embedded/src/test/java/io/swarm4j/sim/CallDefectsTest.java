@@ -2,8 +2,6 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.assembly.internal.RequestContext;
-import io.swarm4j.assembly.internal.RequestReceipts;
 import io.swarm4j.assembly.internal.SimulatedCallers;
 import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.internal.StateAccess;
@@ -24,6 +22,8 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Time;
+import io.swarm4j.write.internal.RequestContext;
+import io.swarm4j.write.internal.RequestReceipts;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.Comparator;

@@ -2,9 +2,6 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.assembly.internal.Forwarder;
-import io.swarm4j.assembly.internal.ReadBarrier;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.internal.StateAccess;
@@ -16,6 +13,9 @@ import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Time;
+import io.swarm4j.write.internal.Forwarder;
+import io.swarm4j.write.internal.ReadBarrier;
+import io.swarm4j.write.internal.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

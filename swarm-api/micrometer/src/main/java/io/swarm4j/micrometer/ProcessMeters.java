@@ -3,7 +3,7 @@ package io.swarm4j.micrometer;
 import io.micrometer.core.instrument.Tags;
 import io.swarm4j.Counts;
 import io.swarm4j.Swarm;
-import io.swarm4j.assembly.internal.WriteCheck;
+import io.swarm4j.write.internal.WriteCheck;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.ToLongFunction;

@@ -1,8 +1,6 @@
 package io.swarm4j.assembly.internal;
 
 import io.swarm4j.agent.protocol.ToNode;
-import io.swarm4j.assembly.internal.LeaderLink.Outcome;
-import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.StoreObject;
@@ -18,6 +16,12 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.SwarmClock;
+import io.swarm4j.write.internal.AppliedRequestIds;
+import io.swarm4j.write.internal.ForwardedWrites;
+import io.swarm4j.write.internal.Forwarder;
+import io.swarm4j.write.internal.LeaderLink;
+import io.swarm4j.write.internal.LeaderLink.Outcome;
+import io.swarm4j.write.internal.LeaderLink.Write;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

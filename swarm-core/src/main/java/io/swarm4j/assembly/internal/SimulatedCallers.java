@@ -4,6 +4,8 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
+import io.swarm4j.write.internal.Forwarder;
+import io.swarm4j.write.internal.ReadBarrier;
 import java.util.function.BiConsumer;
 
 /**

@@ -3,6 +3,8 @@ package io.swarm4j.assembly.internal;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
+import io.swarm4j.write.internal.Forwarder;
+import io.swarm4j.write.internal.ReadBarrier;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,5 @@
 /**
- * Assembles managers and agents from their parts, and forwards writes from followers to the leader.
- * <strong>This package is not public API.</strong>
+ * Assembles managers and agents from their parts. <strong>This package is not public API.</strong>
  *
  * <p>The embedded swarm, the node process and the simulator all use these classes, and differ only
  * in their log, transport, runtime and time. Start with {@link

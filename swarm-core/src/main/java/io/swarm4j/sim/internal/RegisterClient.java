@@ -1,9 +1,9 @@
 package io.swarm4j.sim.internal;
 
-import io.swarm4j.assembly.internal.Forwarder;
-import io.swarm4j.assembly.internal.ReadBarrier;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.time.Time;
+import io.swarm4j.write.internal.Forwarder;
+import io.swarm4j.write.internal.ReadBarrier;
 import java.util.concurrent.CompletionStage;
 
 /**

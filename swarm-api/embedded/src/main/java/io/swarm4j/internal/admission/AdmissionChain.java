@@ -1,9 +1,6 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.agent.ExecSpec;
-import io.swarm4j.assembly.internal.LeaderLink.Outcome;
-import io.swarm4j.assembly.internal.LeaderLink.Write;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.SwarmOptions;
@@ -28,6 +25,9 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.OpenOperations;
+import io.swarm4j.write.internal.LeaderLink.Outcome;
+import io.swarm4j.write.internal.LeaderLink.Write;
+import io.swarm4j.write.internal.RequestContext;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;

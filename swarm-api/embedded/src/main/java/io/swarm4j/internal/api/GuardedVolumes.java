@@ -1,7 +1,6 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.agent.Volumes;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NodeId;
@@ -9,6 +8,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.write.internal.RequestContext;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,9 +1,6 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.Workers;
-import io.swarm4j.assembly.internal.RequestContext;
-import io.swarm4j.assembly.internal.RequestReceipts;
-import io.swarm4j.assembly.internal.RetryGuard;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.StateAccess;
@@ -32,6 +29,9 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.write.internal.RequestContext;
+import io.swarm4j.write.internal.RequestReceipts;
+import io.swarm4j.write.internal.RetryGuard;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

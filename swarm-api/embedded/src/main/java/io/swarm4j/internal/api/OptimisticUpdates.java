@@ -1,6 +1,5 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.State;
@@ -8,6 +7,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Provisional;
 import io.swarm4j.time.internal.Failures;
+import io.swarm4j.write.internal.RequestContext;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -4,7 +4,6 @@ import io.swarm4j.Convergence;
 import io.swarm4j.Logs;
 import io.swarm4j.StackConvergence;
 import io.swarm4j.Stacks;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.compose.ComposeException;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
@@ -33,6 +32,7 @@ import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.stream.LogSource;
+import io.swarm4j.write.internal.RequestContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -315,7 +315,12 @@ public record StacksApi(Host host) implements Stacks {
             .collect(Collectors.toSet());
     return host.forUsers(
         OutcomeWait.begin(
-                host, ids, oneShots, timeout, TaskTally.DEFAULT_STEADY_TIME, new StuckStackDetector(host, ids))
+                host,
+                ids,
+                oneShots,
+                timeout,
+                TaskTally.DEFAULT_STEADY_TIME,
+                new StuckStackDetector(host, ids))
             .thenApply(outcomes -> named(services, outcomes)));
   }
 

@@ -1,7 +1,6 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.Rotation;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.AdmissionRun;
 import io.swarm4j.internal.admission.SpecValidator;
@@ -19,6 +18,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.VersionedNames;
 import io.swarm4j.time.Ids;
+import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -2,14 +2,14 @@ package io.swarm4j.internal.assembly;
 
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
-import io.swarm4j.assembly.internal.Forwarder;
-import io.swarm4j.assembly.internal.ReadBarrier;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.write.internal.Forwarder;
+import io.swarm4j.write.internal.ReadBarrier;
+import io.swarm4j.write.internal.RequestContext;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

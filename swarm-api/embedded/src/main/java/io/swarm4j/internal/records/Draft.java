@@ -1,8 +1,6 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.ImageResolver;
-import io.swarm4j.assembly.internal.Premise;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.model.Check;
@@ -15,6 +13,8 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
+import io.swarm4j.write.internal.Premise;
+import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

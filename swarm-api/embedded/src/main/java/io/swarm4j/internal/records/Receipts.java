@@ -1,6 +1,5 @@
 package io.swarm4j.internal.records;
 
-import io.swarm4j.assembly.internal.RequestReceipts;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.StoredRecord;
@@ -9,6 +8,7 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Timer;
+import io.swarm4j.write.internal.RequestReceipts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.Records;
-import io.swarm4j.assembly.internal.Premise;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
@@ -13,6 +12,7 @@ import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.State;
+import io.swarm4j.write.internal.Premise;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,6 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.SwarmTransaction;
-import io.swarm4j.assembly.internal.Premise;
-import io.swarm4j.assembly.internal.RequestContext;
-import io.swarm4j.assembly.internal.RetryGuard;
-import io.swarm4j.assembly.internal.WriteRefusal;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.api.ControllerGuard;
@@ -19,6 +15,10 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.Failures;
+import io.swarm4j.write.internal.Premise;
+import io.swarm4j.write.internal.RequestContext;
+import io.swarm4j.write.internal.RetryGuard;
+import io.swarm4j.write.internal.WriteRefusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

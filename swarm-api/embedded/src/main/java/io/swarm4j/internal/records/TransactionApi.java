@@ -2,7 +2,6 @@ package io.swarm4j.internal.records;
 
 import io.swarm4j.Records;
 import io.swarm4j.SwarmTransaction;
-import io.swarm4j.assembly.internal.Premise;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.RecordLimits;
 import io.swarm4j.internal.api.AppliedSpec;
@@ -29,6 +28,7 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.write.internal.Premise;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.assembly.internal.LeaderLink;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
@@ -47,6 +46,7 @@ import io.swarm4j.node.internal.rpc.StreamCalls;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.internal.Failures;
+import io.swarm4j.write.internal.LeaderLink;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.swarm4j.node.internal.forwarding;
 
-import io.swarm4j.assembly.internal.LeaderLink;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
 import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
 import io.swarm4j.time.internal.Failures;
+import io.swarm4j.write.internal.LeaderLink;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

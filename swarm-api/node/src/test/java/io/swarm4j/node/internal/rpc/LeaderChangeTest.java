@@ -2,7 +2,6 @@ package io.swarm4j.node.internal.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.assembly.internal.ReadBarrier;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.UnavailableException;
@@ -12,6 +11,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Store;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.write.internal.ReadBarrier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

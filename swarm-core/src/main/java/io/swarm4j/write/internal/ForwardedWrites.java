@@ -1,7 +1,5 @@
-package io.swarm4j.assembly.internal;
+package io.swarm4j.write.internal;
 
-import io.swarm4j.assembly.internal.LeaderLink.Outcome;
-import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Node;
@@ -18,6 +16,8 @@ import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.StoredKind;
 import io.swarm4j.store.internal.StoredKind.Conflict;
+import io.swarm4j.write.internal.LeaderLink.Outcome;
+import io.swarm4j.write.internal.LeaderLink.Write;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A request that arrives again, because its response was lost or late, gets the same response.
  * This class is confined to the leader's loop.
  */
-final class ForwardedWrites implements Reconciler {
+public final class ForwardedWrites implements Reconciler {
   /**
    * Tracks recent changes to data that users set, such as the spec of a service or node. A write
    * that a follower has forwarded is checked for conflicts with these changes.
@@ -78,7 +78,7 @@ final class ForwardedWrites implements Reconciler {
 
   private final Set<WriteCheck> checks;
 
-  ForwardedWrites(BiPredicate<State, StoreObject> readmission, AppliedRequestIds applied) {
+  public ForwardedWrites(BiPredicate<State, StoreObject> readmission, AppliedRequestIds applied) {
     this(readmission, applied, EnumSet.allOf(WriteCheck.class));
   }
 
@@ -98,7 +98,7 @@ final class ForwardedWrites implements Reconciler {
    * Applies all writes of a forwarded request to {@code tx}, or rejects the request and writes
    * nothing.
    */
-  Outcome apply(Transaction tx, Write request) {
+  public Outcome apply(Transaction tx, Write request) {
     long newest = tx.revision() - 1;
     StoredRecord receipt =
         request.hasReceipt() ? null : RequestReceipts.of(Scope.DEFAULT, request.number());

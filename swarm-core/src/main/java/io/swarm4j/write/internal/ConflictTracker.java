@@ -1,6 +1,5 @@
-package io.swarm4j.assembly.internal;
+package io.swarm4j.write.internal;
 
-import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.ContainerSpec;
@@ -15,6 +14,7 @@ import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.write.internal.LeaderLink.Write;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package io.swarm4j.assembly.internal;
+package io.swarm4j.write.internal;
 
 import io.swarm4j.model.OutcomeUnknownException;
 import io.swarm4j.model.Payload;

@@ -1,8 +1,7 @@
-package io.swarm4j.assembly.internal;
+package io.swarm4j.write.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.admission.Readmission;
@@ -27,6 +26,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.write.internal.LeaderLink.Write;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumSet;

@@ -1,9 +1,7 @@
-package io.swarm4j.assembly.internal;
+package io.swarm4j.write.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.assembly.internal.LeaderLink.Outcome;
-import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.admission.Readmission;
@@ -28,6 +26,8 @@ import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.write.internal.LeaderLink.Outcome;
+import io.swarm4j.write.internal.LeaderLink.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
-package io.swarm4j.assembly.internal;
+package io.swarm4j.write.internal;
 
-import io.swarm4j.assembly.internal.LeaderLink.Outcome;
-import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Scope;
@@ -22,6 +20,8 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.time.internal.OpenOperations;
+import io.swarm4j.write.internal.LeaderLink.Outcome;
+import io.swarm4j.write.internal.LeaderLink.Write;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -83,7 +83,7 @@ public final class Forwarder implements AutoCloseable {
   private final Map<String, Long> refusals = new ConcurrentSkipListMap<>();
   private volatile boolean closed;
 
-  Forwarder(
+  public Forwarder(
       Manager manager,
       InstantSource clock,
       AppliedRequestIds applied,
@@ -146,7 +146,7 @@ public final class Forwarder implements AutoCloseable {
    * progress then run again on this manager. No request takes effect twice, because a new leader
    * has applied all earlier commits. This method must be called on the manager's loop.
    */
-  void onLeadershipGained() {
+  public void onLeadershipGained() {
     List.copyOf(open).forEach(Attempt::run);
   }
 

@@ -1,4 +1,4 @@
-package io.swarm4j.assembly.internal;
+package io.swarm4j.write.internal;
 
 import io.swarm4j.store.Commit;
 import java.util.HashMap;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * recognizes the retry as a duplicate. Only the most recent {@value #MAX_RECENT} ids are retained.
  * This class is confined to the manager's loop.
  */
-final class AppliedRequestIds {
+public final class AppliedRequestIds {
   static final int MAX_RECENT = 8_192;
 
   private final Map<Long, Consumer<Commit>> expected = new HashMap<>();
@@ -60,7 +60,8 @@ final class AppliedRequestIds {
     return revision == base || (newest == revision && contiguousAfter <= base);
   }
 
-  void committed(Commit commit) {
+  /** Notes a commit that this manager has applied. */
+  public void committed(Commit commit) {
     if (commit.revision() != newest + 1) {
       contiguousAfter = commit.revision() - 1;
     }
