@@ -25,7 +25,7 @@ class OneDockerNodeScenarioTest extends DockerScenarioTest {
   @Test
   @Scenario({"SC-010", "SC-011", "SC-020"})
   @Feature({"C01", "U04"})
-  void fromNoSwarmToOneAndBack() throws Exception {
+  void nodeRunsContainersFromInitUntilLeave() throws Exception {
     try (SwarmNode node =
             SwarmNode.builder(folder.resolve("node"))
                 .hostname("m1")
