@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
@@ -276,7 +277,9 @@ class FrameworksTest {
   private static List<Throwable> run(boolean parallel, Class<?>... tests) {
     List<Throwable> failures = new CopyOnWriteArrayList<>();
     String prefix = "junit.jupiter.execution.parallel.";
-    LauncherFactory.create()
+    // The build's listeners would report the class that is disabled on purpose as a skipped test.
+    LauncherFactory.create(
+            LauncherConfig.builder().enableTestExecutionListenerAutoRegistration(false).build())
         .execute(
             LauncherDiscoveryRequestBuilder.request()
                 .selectors(Stream.of(tests).map(test -> selectClass(test)).toList())
