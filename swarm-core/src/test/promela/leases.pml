@@ -1,6 +1,6 @@
 /*
  * Models the lease protocol, which ensures that a fenced slot has at most one running task even
- * while a deposed leader is still active. docs/protocol.md describes the rules and names the class
+ * while a deposed leader is still active. docs/contributors/protocols.md describes the rules and names the class
  * that enforces each of them.
  *
  * The slot's task is assigned to a node that two processes claim to be. One is the original, and

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the code examples of docs/embedding.md. */
+/** Runs the code examples of docs/java-api.md. */
 @Timeout(60)
 @Tag("slow")
 class EmbeddingTest {

@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of docs/releases.md. */
+/** Runs the examples of docs/held-releases.md. */
 class ReleasesTest {
 
   @Test
@@ -52,7 +52,7 @@ class ReleasesTest {
 
   @Test
   void theComposeFileIsDeployed() throws IOException {
-    String page = Files.readString(Path.of("../docs/releases.md"));
+    String page = Files.readString(Path.of("../docs/held-releases.md"));
     int start = page.indexOf("```yaml\n") + "```yaml\n".length();
     String file = page.substring(start, page.indexOf("```", start));
     try (SimulatedSwarm sim = SimulatedSwarm.builder().start()) {

@@ -11,7 +11,7 @@ import io.swarm4j.model.ServiceSpec;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of docs/scopes.md. */
+/** Runs the examples of docs/tenants.md. */
 class ScopesPageTest {
   @Test
   void twoTenantsHaveAServiceOfOneName() {

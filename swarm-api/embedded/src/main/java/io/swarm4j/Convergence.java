@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An outcome is a snapshot of the moment at which the wait ended. The swarm does not update it
  * afterwards, so any thread may read it.
  *
- * <p>See {@code docs/embedding.md} in the manual.
+ * <p>See {@code docs/java-api.md} in the manual.
  */
 public sealed interface Convergence {
 

@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
  * boolean drained = swarm.nodes().awaitDrained("w1", Duration.ofMinutes(2));
  * }</pre>
  *
- * <p>Implementations are thread-safe. See {@code docs/embedding.md} in the manual.
+ * <p>Implementations are thread-safe. See {@code docs/java-api.md} in the manual.
  */
 public interface Nodes {
 

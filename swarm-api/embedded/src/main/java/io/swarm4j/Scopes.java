@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
  * not need to be closed. After the scope has been removed, its calls fail with a {@link
  * io.swarm4j.model.NotFoundException}, even if a new scope has the same name.
  *
- * <p>Implementations are thread-safe. See {@code docs/scopes.md} in the manual.
+ * <p>Implementations are thread-safe. See {@code docs/tenants.md} in the manual.
  *
  * @since 0.3.0
  */

@@ -39,7 +39,7 @@ import java.util.function.UnaryOperator;
  * admission hook} rejects the request, and {@link io.swarm4j.model.UnavailableException} if the
  * swarm has no leader or is closed.
  *
- * <p>Implementations are thread-safe. See {@code docs/embedding.md} in the manual.
+ * <p>Implementations are thread-safe. See {@code docs/java-api.md} in the manual.
  */
 public interface Services {
 
@@ -288,7 +288,7 @@ public interface Services {
    *
    * <p>The canaries replace the same number of old tasks, and the remaining tasks are replaced
    * according to the update policy. If the release's jobs or canaries are not ready yet, the
-   * promotion takes effect as soon as they are. See {@code docs/releases.md} in the manual.
+   * promotion takes effect as soon as they are. See {@code docs/held-releases.md} in the manual.
    *
    * @param service the id, name or unique id prefix of the service
    * @return the updated service

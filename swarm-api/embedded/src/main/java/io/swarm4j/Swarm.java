@@ -94,7 +94,7 @@ import org.jspecify.annotations.Nullable;
  * whose names contain the name of the swarm. {@link #close()} stops all of them, except for a
  * task's thread that ignores interrupts.
  *
- * <p>See {@code docs/embedding.md} in the manual.
+ * <p>See {@code docs/java-api.md} in the manual.
  */
 public final class Swarm implements AutoCloseable {
   /**
@@ -555,7 +555,7 @@ public final class Swarm implements AutoCloseable {
    * Completes an upgrade by declaring that all nodes run this version and that none will be
    * downgraded. From then on, the swarm may store and send data that earlier versions do not
    * understand. If you do not call this method, the swarm completes the upgrade automatically when
-   * a request needs a new feature. See {@code docs/compatibility.md} in the manual.
+   * a request needs a new feature. See {@code docs/upgrades.md} in the manual.
    *
    * @return the cluster object with the raised feature level
    * @throws ConflictException if some nodes still run an earlier version; the message names them
@@ -812,7 +812,7 @@ public final class Swarm implements AutoCloseable {
    *
    * <p>By default, the swarm has one manager and no workers, keeps its state in memory, and runs
    * tasks as Java code in this JVM. Most settings are validated by {@link #start}. A builder is not
-   * thread-safe. See {@code docs/embedding.md} in the manual.
+   * thread-safe. See {@code docs/java-api.md} in the manual.
    */
   public static final class Builder {
     private static final int BLOCK_PREFIX = 16;

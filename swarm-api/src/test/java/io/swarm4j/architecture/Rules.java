@@ -185,7 +185,7 @@ final class Rules {
                 "<init>|of|withState|advance"))
         .and(onlyCall("NodesApi", Orphans.class, "orphanAll"))
         .because(
-            "a fenced task ends by its own report, by its lease or by force, and its successor asks FenceGate; see docs/protocol.md");
+            "a fenced task ends by its own report, by its lease or by force, and its successor asks FenceGate; see docs/contributors/protocols.md");
   }
 
   /**

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class PublicTypesTest {
   private static final Path LIST =
       Path.of("src/test/resources/io/swarm4j/compatibility/public-types.txt");
-  private static final Path MANUAL = Path.of("../docs/compatibility.md");
+  private static final Path MANUAL = Path.of("../docs/upgrades.md");
 
   private static SurfaceRules rules;
 

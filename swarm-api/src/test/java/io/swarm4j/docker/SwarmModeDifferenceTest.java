@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the same docker CLI commands against Docker's swarm mode and against Swarm4J, both with real
- * containers, and compares the output. docs/differences.md lists the intended differences.
+ * containers, and compares the output. docs/docker-compatibility.md lists the intended differences.
  */
 @Tag("integration")
 @Timeout(400)
@@ -136,7 +136,7 @@ class SwarmModeDifferenceTest {
         expected.remove(NETWORK_MODE); // Newer engines also report "bridge".
       }
       assertThat(differing(swarmMode.details().join(), swarm4j.details().join()))
-          .as("fields that differ, and those that docs/differences.md tells of")
+          .as("fields that differ, and those that docs/docker-compatibility.md tells of")
           .isEqualTo(expected);
     }
   }
@@ -149,7 +149,7 @@ class SwarmModeDifferenceTest {
     return names;
   }
 
-  /** Returns the inspected fields that docs/differences.md lists. */
+  /** Returns the inspected fields that docs/docker-compatibility.md lists. */
   private static Set<String> documented() throws IOException {
     Path docs = Path.of("").toAbsolutePath().resolveSibling("docs").resolve("differences.md");
     String all = Files.readString(docs);

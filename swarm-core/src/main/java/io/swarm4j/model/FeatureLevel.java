@@ -13,7 +13,7 @@ import java.util.List;
  * Nodes of different releases can therefore form one swarm. Data that only a newer release
  * understands is annotated with {@link SinceLevel}, and is not written until all nodes support its
  * level. The current level of a swarm is stored in {@link Cluster#featureLevel()}. See {@code
- * docs/compatibility.md} in the manual.
+ * docs/upgrades.md} in the manual.
  *
  * @since 0.2.0
  */

@@ -10,7 +10,7 @@ import java.util.Map;
  * task is replaced until jobs have completed, canary tasks are ready, or a user has approved it.
  *
  * <p>During the hold, all tasks except the canaries run the previous, stable spec. This includes
- * replacement tasks and the tasks of new slots. See {@code docs/releases.md} in the manual.
+ * replacement tasks and the tasks of new slots. See {@code docs/held-releases.md} in the manual.
  *
  * @param stage the event that the release is waiting for
  * @param since the time at which the current stage began

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>A spec is immutable and can be shared between threads. Each {@code with} method returns a
  * validated copy, and throws {@link InvalidSpecException} if that copy would be invalid. A spec
  * validates only its own values. References to networks, secrets and configs are checked when the
- * spec is submitted to a swarm. See {@code docs/embedding.md} in the manual.
+ * spec is submitted to a swarm. See {@code docs/java-api.md} in the manual.
  *
  * @param name the name of the service, which must be a DNS label and unique in its scope, ignoring
  *     case

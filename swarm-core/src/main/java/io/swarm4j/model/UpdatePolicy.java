@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A change to what the tasks run is called a release. The components from {@code before} onwards
  * hold a release back until jobs have completed, canary tasks are ready, or a user has approved it.
- * See {@code docs/releases.md} in the manual.
+ * See {@code docs/held-releases.md} in the manual.
  *
  * @param parallelism the number of slots that are updated at the same time, or 0 for all slots. The
  *     default is 1

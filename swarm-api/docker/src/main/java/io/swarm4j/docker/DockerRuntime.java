@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class is thread-safe. It owns the connection to the engine and an object for each of its
  * containers. Lifecycle steps are ordered on the runtime's own loop, and calls to the engine run on
- * worker threads. See {@code docs/docker.md} in the manual.
+ * worker threads. See {@code docs/containers.md} in the manual.
  */
 public final class DockerRuntime implements Runtime {
   private static final Logger LOG = LoggerFactory.getLogger(DockerRuntime.class);

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A halted node can rejoin with the same {@code KernelDocker} object. It then adopts its
  * containers and updates the network configuration that it finds in the kernel. See {@code
- * docs/kernel-networking.md} in the manual.
+ * docs/kernel-data-plane.md} in the manual.
  */
 public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   /**

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All URLs in the page are relative, so the page works behind any path prefix, and it loads
  * nothing from other hosts. The dashboard does not authenticate requests. See {@code
- * docs/live-page.md} in the manual.
+ * docs/observing.md} in the manual.
  *
  * <p>Responses come from this manager's local copy of the state, so the page keeps working while
  * the swarm has no leader. Only the resource usage requires a leader. History requests run on a

@@ -11,7 +11,7 @@ import io.swarm4j.model.ScopeRole;
  * Caller ann = new Caller("ann", "acme", ScopeRole.DEPLOY);
  * }</pre>
  *
- * <p>See {@code docs/callers.md} in the manual.
+ * <p>See {@code docs/securing-tenants.md} in the manual.
  *
  * @param name the name under which the caller appears in the history, the audit trail and admission
  *     hooks

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Methods take a scope by name or id, and an empty string means the default scope. The methods
  * that issue, list and revoke certificates block. This class is thread-safe. See {@code
- * docs/callers.md} in the manual.
+ * docs/securing-tenants.md} in the manual.
  *
  * @since 0.3.0
  */

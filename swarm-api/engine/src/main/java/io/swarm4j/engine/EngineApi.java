@@ -71,7 +71,7 @@ import org.jspecify.annotations.Nullable;
  * swarm, and {@link #close} releases them. This class is thread-safe.
  *
  * <p>See {@code docs/docker-compatibility.md} in the manual for the supported requests, and {@code
- * docs/callers.md} for authentication.
+ * docs/securing-tenants.md} for authentication.
  */
 public final class EngineApi implements AutoCloseable {
   private final HttpServer server;

@@ -67,7 +67,7 @@ import org.jspecify.annotations.Nullable;
  * named daemon threads. {@link #close()} leaves nothing behind except the data directory and any
  * task's thread that ignores interrupts.
  *
- * <p>See {@code docs/cluster.md} and {@code docs/processes.md} in the manual.
+ * <p>See {@code docs/cluster.md} and {@code docs/nodes-and-addresses.md} in the manual.
  */
 public final class SwarmNode implements AutoCloseable {
   private final NodeSettings configuredSettings;
@@ -770,7 +770,7 @@ public final class SwarmNode implements AutoCloseable {
    * <p>The node accepts no new tasks from now on, and a leader hands over its leadership. Tasks
    * that are fenced or have a {@code StopAfter} policy are stopped first, because no process could
    * enforce their leases during the restart. The swarm replaces them as usual. See {@code
-   * docs/operations.md} in the manual.
+   * docs/installation.md} in the manual.
    *
    * @param wait for how long the managers wait for the node before they move its tasks, at most one
    *     hour. With zero, the leader is not asked, and the usual timeouts apply

@@ -458,7 +458,7 @@ public final class SwarmNodeBuilder {
    *
    * <p>With a failover time, {@link SwarmNode#close()} also hands over the node's tasks and
    * leadership, and a node that returns receives its share of the tasks again. See {@code
-   * docs/failover.md} in the manual.
+   * docs/leases-and-failover.md} in the manual.
    *
    * @param time the failover time, or null for Docker's timing
    * @return this builder

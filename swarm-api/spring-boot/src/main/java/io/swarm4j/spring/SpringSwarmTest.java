@@ -28,7 +28,7 @@ import org.springframework.core.annotation.AliasFor;
  * }
  * </pre>
  *
- * <p>See {@code docs/first-steps.md} in the manual.
+ * <p>See {@code docs/embedded-orchestrator.md} in the manual.
  *
  * @since 0.2.0
  */

@@ -31,7 +31,7 @@ import org.springframework.util.function.SingletonSupplier;
  * clock through a bean of type {@link AdjustableTime}.
  *
  * <p>The swarm is closed after the web server has stopped, so that requests in progress can still
- * reach their tasks. See {@code docs/first-steps.md} in the manual.
+ * reach their tasks. See {@code docs/embedded-orchestrator.md} in the manual.
  *
  * @since 0.2.0
  */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The names {@code web} and {@code web:latest} refer to the same image, while any other tag is a
  * separate image. A digest in a reference is ignored, and so are the prefixes {@code docker.io/}
- * and {@code library/}. See {@code docs/embedding.md} in the manual.
+ * and {@code library/}. See {@code docs/java-api.md} in the manual.
  */
 public final class JvmImages {
 

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * only CPU time and the number of threads.
  *
  * <p>This class is thread-safe. It requires real time, not virtual time. See {@code
- * docs/embedding.md} in the manual.
+ * docs/java-api.md} in the manual.
  */
 public final class JvmRuntime implements Runtime {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);

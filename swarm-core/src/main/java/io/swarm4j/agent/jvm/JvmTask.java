@@ -48,7 +48,7 @@ import java.util.function.BooleanSupplier;
  *       image
  * </ul>
  *
- * <p>Implementations are thread-safe. See {@code docs/embedding.md} in the manual.
+ * <p>Implementations are thread-safe. See {@code docs/java-api.md} in the manual.
  */
 public interface JvmTask {
 

@@ -5,7 +5,7 @@ import java.util.Locale;
 /**
  * The checks that a write from a follower must pass on the leader, in the order in which {@link
  * ForwardedWrites} makes them. Each check prevents an anomaly that no other check prevents, which
- * {@code docs/protocol.md} describes and {@code WriteChecksTest} demonstrates.
+ * {@code docs/contributors/protocols.md} describes and {@code WriteChecksTest} demonstrates.
  */
 public enum WriteCheck {
   /** The leader has refused an earlier copy of this write, so its sender regards it as failed. */

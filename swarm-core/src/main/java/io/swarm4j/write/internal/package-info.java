@@ -5,7 +5,7 @@
  * <p>{@link io.swarm4j.write.internal.Forwarder} sends a write, {@link
  * io.swarm4j.write.internal.ForwardedWrites} receives it, and {@link
  * io.swarm4j.write.internal.WriteCheck} lists the reasons for which it can be refused. The file
- * docs/protocol.md explains the anomaly that each check prevents.
+ * docs/contributors/protocols.md explains the anomaly that each check prevents.
  */
 @NullMarked
 package io.swarm4j.write.internal;

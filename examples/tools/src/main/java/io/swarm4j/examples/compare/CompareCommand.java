@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
     description =
         "Sends the same random docker commands to Docker's swarm mode and to a Swarm4J node, each"
             + " on its own test host. Prints every difference in output or state that"
-            + " docs/differences.md does not list. Needs Linux and root.",
+            + " docs/docker-compatibility.md does not list. Needs Linux and root.",
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {
       "0:no undeclared difference was found",
@@ -71,7 +71,7 @@ public final class CompareCommand implements Callable<Integer> {
           Objects.requireNonNull(spec).commandLine(),
           "--sequences must be 1 or more, but is " + sequences);
     }
-    Path page = ExamplesHome.file("testbed").resolveSibling("../docs/differences.md");
+    Path page = ExamplesHome.file("testbed").resolveSibling("../docs/docker-compatibility.md");
     Declared declared = new Declared(Files.readString(page));
     try (TemporaryFolder folder = TemporaryFolder.create();
         TestBed bed = TestBed.up(2)) {

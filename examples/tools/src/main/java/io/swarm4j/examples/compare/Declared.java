@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether a difference between Docker and Swarm4J is one that {@code docs/differences.md}
+ * Decides whether a difference between Docker and Swarm4J is one that {@code docs/docker-compatibility.md}
  * documents.
  */
 final class Declared {
@@ -29,7 +29,7 @@ final class Declared {
   }
 
   /**
-   * Returns whether {@code docs/differences.md} allows the field to have the value {@code dockers}
+   * Returns whether {@code docs/docker-compatibility.md} allows the field to have the value {@code dockers}
    * in Docker but {@code ours} in Swarm4J.
    */
   boolean covers(Field field, String dockers, String ours) {
