@@ -6,8 +6,8 @@ import java.time.Duration;
  * Specifies what happens to the tasks of a service while their node is unreachable.
  *
  * <p>Without a policy, the swarm behaves like Docker. It replaces the tasks as soon as the node is
- * marked as down, and stops the old tasks when the node returns. See {@code docs/leases-and-failover.md} in
- * the manual.
+ * marked as down, and stops the old tasks when the node returns. See {@code
+ * docs/leases-and-failover.md} in the manual.
  */
 public sealed interface DisconnectPolicy {
 

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a swarm that belongs to one tenant. Every service, task, network, secret, config and
- * volume belongs to one scope, and names are resolved within that scope. See {@code docs/tenants.md}
- * in the manual.
+ * volume belongs to one scope, and names are resolved within that scope. See {@code
+ * docs/tenants.md} in the manual.
  *
  * @param id the id of the scope
  * @param meta the version and timestamps of this object

@@ -17,7 +17,8 @@ import io.swarm4j.Swarm;
  * </pre>
  *
  * <p>A customizer has no effect if the application is a member of a cluster. Define a bean of type
- * {@code Consumer<SwarmNodeBuilder>} in that case. See {@code docs/embedded-orchestrator.md} in the manual.
+ * {@code Consumer<SwarmNodeBuilder>} in that case. See {@code docs/embedded-orchestrator.md} in the
+ * manual.
  *
  * @since 0.2.0
  */

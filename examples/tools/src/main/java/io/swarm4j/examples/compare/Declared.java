@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether a difference between Docker and Swarm4J is one that {@code docs/docker-compatibility.md}
- * documents.
+ * Decides whether a difference between Docker and Swarm4J is one that {@code
+ * docs/docker-compatibility.md} documents.
  */
 final class Declared {
   private static final Pattern FIELD =
@@ -29,8 +29,8 @@ final class Declared {
   }
 
   /**
-   * Returns whether {@code docs/docker-compatibility.md} allows the field to have the value {@code dockers}
-   * in Docker but {@code ours} in Swarm4J.
+   * Returns whether {@code docs/docker-compatibility.md} allows the field to have the value {@code
+   * dockers} in Docker but {@code ours} in Swarm4J.
    */
   boolean covers(Field field, String dockers, String ours) {
     if (ours.startsWith(dockers + ", waits: ")) {

@@ -64,7 +64,9 @@ class WriteChecksTest {
   @ParameterizedTest
   @EnumSource(WriteCheck.class)
   void protocolPageDescribesTheCheck(WriteCheck check) {
-    assertThat(Path.of("../../docs/contributors/protocols.md")).content().contains("| `" + check.label() + "` |");
+    assertThat(Path.of("../../docs/contributors/protocols.md"))
+        .content()
+        .contains("| `" + check.label() + "` |");
   }
 
   private static boolean endsInAnomaly(WriteCheck check, Leader leader) {
