@@ -35,7 +35,7 @@ import java.util.List;
  * enforced on a task, such as a partition that a native program could bypass. A rejected fault
  * changes nothing.
  *
- * <p>Implementations are thread-safe. See {@code docs/testing.md} in the manual.
+ * <p>Implementations are thread-safe. See {@code docs/faults.md} in the manual.
  *
  * @since 0.3.0
  */

@@ -11,7 +11,7 @@ import io.swarm4j.model.ScopeQuota.Resource;
  * }
  * }</pre>
  *
- * <p>See {@code docs/admission.md} in the manual.
+ * <p>See {@code docs/tenants.md} in the manual.
  *
  * @param scope the name of the scope that has the quota, or an empty string for a quota by label
  * @param label the {@code key=value} that a quota by label selects, or an empty string for the

@@ -15,7 +15,7 @@ package io.swarm4j.model;
  * }
  * }</pre>
  *
- * <p>The page "Guarantees" of the manual, {@code docs/guarantees.md}, states the limits.
+ * <p>The page "Guarantees and limits", {@code docs/guarantees.md}, states the limits.
  *
  * @since 0.5.0
  */

@@ -2,7 +2,7 @@ package io.swarm4j.model;
 
 /**
  * Limits the total resources that the services with a given label may request. See {@code
- * docs/admission.md} in the manual.
+ * docs/tenants.md} in the manual.
  *
  * @param label the key of the label that selects the services; null means {@link #NAMESPACE}
  * @param value the value that the label must have

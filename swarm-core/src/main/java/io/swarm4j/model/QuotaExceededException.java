@@ -15,7 +15,7 @@ import java.util.List;
  * }</pre>
  *
  * <p>A request that also has other errors fails with a plain {@link InvalidSpecException}. See
- * {@code docs/admission.md} in the manual.
+ * {@code docs/tenants.md} in the manual.
  *
  * @since 0.6.0
  */

@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 
 /**
  * The resource limits of a {@link Scope}. Start from {@link #NONE}, and add limits with the {@code
- * with} methods. See {@code docs/admission.md} in the manual.
+ * with} methods. See {@code docs/tenants.md} in the manual.
  *
  * @param limits the maximum amount of each resource. A resource without an entry is unlimited, and
  *     a limit of 0 allows none of it

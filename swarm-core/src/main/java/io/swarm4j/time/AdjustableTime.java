@@ -30,7 +30,7 @@ import java.util.concurrent.ThreadFactory;
  * it. Leases, heartbeats, timeouts and restart delays use the monotonic clock, which this class
  * never moves. {@link Instant#now()} is not affected either.
  *
- * <p>This class is thread-safe. See {@code docs/workers.md} in the manual.
+ * <p>This class is thread-safe. See {@code docs/jobs.md} in the manual.
  *
  * @since 0.6.0
  */

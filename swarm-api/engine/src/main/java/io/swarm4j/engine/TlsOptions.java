@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * TlsOptions tls = new TlsOptions(Path.of("server.pem"), Path.of("server.p8"), Path.of("ca.pem"));
  * }</pre>
  *
- * <p>See {@code docs/observing.md} in the manual.
+ * <p>See {@code docs/java-api.md} in the manual.
  *
  * @param certificate the server's certificate, followed by any intermediate certificates
  * @param key the server's private key in PKCS #8, PKCS #1 or SEC 1 format, without a passphrase

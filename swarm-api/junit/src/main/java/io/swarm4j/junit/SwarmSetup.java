@@ -17,7 +17,7 @@ import java.util.Map;
  * }
  * }</pre>
  *
- * <p>See {@code docs/testing.md} in the manual.
+ * <p>See {@code docs/faults.md} in the manual.
  */
 public interface SwarmSetup {
 

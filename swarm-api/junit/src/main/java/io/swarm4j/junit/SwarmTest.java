@@ -48,7 +48,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * test its faults are ended, and the next test begins when the stack has converged again. Any other
  * changes that a test makes remain.
  *
- * <p>See {@code docs/testing.md} and {@code docs/simulation.md} in the manual.
+ * <p>See {@code docs/testing.md}, {@code docs/faults.md} and {@code docs/simulation.md} in the
+ * manual.
  */
 @Target({ElementType.METHOD, ElementType.TYPE, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -261,7 +262,7 @@ public @interface SwarmTest {
    * }
    * </pre>
    *
-   * <p>See {@code docs/testing.md} in the manual.
+   * <p>See {@code docs/faults.md} in the manual.
    *
    * @since 0.3.0
    */

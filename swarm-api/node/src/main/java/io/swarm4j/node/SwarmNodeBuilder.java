@@ -69,7 +69,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Without a list of members, the node waits for {@link SwarmNode#init()} or {@link
  * SwarmNode#join(String, String)} after its first start. A builder is not thread-safe. See {@code
- * docs/cluster.md} and {@code docs/recovery.md} in the manual.
+ * docs/cluster-members.md} and {@code docs/recovery.md} in the manual.
  */
 public final class SwarmNodeBuilder {
   private static final Duration FAILOVER_OF_MEMBERS = Duration.ofSeconds(5);
