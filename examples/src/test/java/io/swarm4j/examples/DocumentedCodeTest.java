@@ -60,11 +60,11 @@ class DocumentedCodeTest {
 
   /** Returns all pages that show Java code. */
   static List<String> pages() throws IOException {
-    try (Stream<Path> files = Files.list(Path.of("../docs"))) {
+    try (Stream<Path> files = Files.walk(Path.of("../docs"))) {
       List<String> pages = new ArrayList<>(List.of("README.md"));
       for (Path page : files.filter(each -> each.toString().endsWith(".md")).sorted().toList()) {
         if (Files.readString(page).contains("```java")) {
-          pages.add("docs/" + page.getFileName());
+          pages.add(Path.of("..").relativize(page).toString());
         }
       }
       return pages;
@@ -112,7 +112,7 @@ class DocumentedCodeTest {
     for (String page : pages()) {
       Matcher block = BLOCK_WITH_OUTPUT.matcher(Files.readString(Path.of("..", page)));
       while (block.find()) {
-        String source = block.group(1);
+        String source = block.group(1).stripIndent(); // A block in a list is indented.
         if (block.group(2) != null
             && ExampleCompiler.isWholeFile(source)
             && source.contains("static void main(")) {
@@ -156,6 +156,6 @@ class DocumentedCodeTest {
 
     assertThat(Files.readAllLines(output))
         .as("%s of %s", name, page)
-        .containsExactlyInAnyOrderElementsOf(expected.lines().toList());
+        .containsExactlyInAnyOrderElementsOf(expected.stripIndent().lines().toList());
   }
 }

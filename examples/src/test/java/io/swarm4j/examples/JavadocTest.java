@@ -16,7 +16,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The Javadoc of the packages that users call is complete, and its examples compile. */
+/**
+ * The Javadoc of the packages that users call is complete, and its examples compile. {@link
+ * ManualTest} checks its references to the manual.
+ */
 @Tag("slow")
 class JavadocTest {
   private static final List<String> PACKAGES =
@@ -30,7 +33,6 @@ class JavadocTest {
 
   private static final Pattern EXAMPLE =
       Pattern.compile("(?s)<pre>\\{@code\n(.*?)}</pre>|<pre>\n(.*?)</pre>");
-  private static final Pattern PAGE = Pattern.compile("docs/[\\w-]+\\.md");
 
   @TempDir Path classes;
 
@@ -104,14 +106,5 @@ class JavadocTest {
       })
   void eachEntryTypeHasAnExample(String type) throws IOException {
     assertThat(sourcesWithExamples()).anyMatch(source -> source.endsWith(type + ".java"));
-  }
-
-  @Test
-  void everyPageThatTheJavadocNamesExists() throws IOException {
-    for (Path source : sources()) {
-      assertThat(PAGE.matcher(Files.readString(source)).results().map(page -> page.group()))
-          .as("the pages that %s names", source)
-          .allMatch(page -> Files.exists(Path.of("..", page)));
-    }
   }
 }

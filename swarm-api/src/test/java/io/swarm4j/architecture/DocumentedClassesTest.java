@@ -23,7 +23,13 @@ class DocumentedClassesTest {
   private static final Pattern CLASS = Pattern.compile("`((?:[a-z0-9]+\\.)*[A-Z][a-z]\\w*)`");
 
   @ParameterizedTest
-  @ValueSource(strings = {"architecture", "protocol", "formats", "guarantees"})
+  @ValueSource(
+      strings = {
+        "contributors/architecture",
+        "contributors/protocols",
+        "contributors/formats",
+        "guarantees"
+      })
   void thePageNamesClassesThatExist(String page) throws IOException {
     assertEachIsOneFile(Files.readString(ROOT.resolve("docs/" + page + ".md")));
   }

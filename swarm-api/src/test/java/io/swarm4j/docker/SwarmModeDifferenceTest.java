@@ -151,9 +151,11 @@ class SwarmModeDifferenceTest {
 
   /** Returns the inspected fields that docs/docker-compatibility.md lists. */
   private static Set<String> documented() throws IOException {
-    Path docs = Path.of("").toAbsolutePath().resolveSibling("docs").resolve("differences.md");
+    Path docs =
+        Path.of("").toAbsolutePath().resolveSibling("docs").resolve("docker-compatibility.md");
     String all = Files.readString(docs);
-    String list = all.substring(all.indexOf("## Containers"), all.indexOf("## Answers of"));
+    int heading = all.indexOf("## Containers\n");
+    String list = all.substring(heading, all.indexOf("\n#", heading));
     return Pattern.compile("`((?:container|service|task) [^`]+)`")
         .matcher(list)
         .results()
