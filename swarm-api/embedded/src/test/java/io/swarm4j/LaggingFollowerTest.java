@@ -52,10 +52,10 @@ class LaggingFollowerTest {
       Map.ofEntries(
           Map.entry(
               Swarm.class,
-              "as audit auditReport await close configs control counts doctor equals faults hashCode history imageResolver jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches"),
+              "as audit auditReport await close configs control counts doctor equals faults hashCode history imageResolver jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems quotas rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches"),
           Map.entry(
               Services.class,
-              "asGiven await awaitConverged connect explain get health image list logs plan tasks uri usage"),
+              "asGiven await awaitCompleted awaitConverged connect explain get health image list logs plan tasks uri usage"),
           // Only an embedded swarm, which has no follower, starts and halts nodes.
           Map.entry(
               Nodes.class,
