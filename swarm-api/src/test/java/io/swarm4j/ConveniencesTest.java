@@ -137,15 +137,20 @@ class ConveniencesTest {
     assertThat(tasks.get("agent.w1").nodeId()).isEqualTo(sim.swarm().nodes().get("w1").id());
   }
 
+  /** Returns the host that stands for a simulated node in a URI. */
+  private String hostOf(String node) {
+    String address = sim.swarm().nodes().get(node).status().address();
+    return "node-" + address.replace('.', '-') + ".simulated-swarm-opens-no-ports.invalid";
+  }
+
   @Test
   void uriFindsAPortByItsPublishedOrTargetNumber() {
     Service web =
         settled(
             WEB.withEndpoint(
                 EndpointSpec.publish(PortSpec.ingress(8080, 80), PortSpec.ingress(0, 81))));
-    String leader = sim.swarm().nodes().get("m1").status().address();
 
-    assertThat(services.uri("web", 8080)).isEqualTo(URI.create("http://" + leader + ":8080"));
+    assertThat(services.uri("web", 8080)).isEqualTo(URI.create("http://" + hostOf("m1") + ":8080"));
     assertThat(services.uri("web", 80)).hasPort(8080);
     assertThat(services.uri("web", 81)).hasPort(web.endpoint().ports().get(1).published());
     assertThatThrownBy(() -> services.uri("web", 9))
@@ -160,7 +165,7 @@ class ConveniencesTest {
             .withConstraint("node.hostname==w2")
             .withEndpoint(EndpointSpec.publish(PortSpec.host(8080, 80))));
 
-    assertThat(services.uri("web", 8080)).hasHost(sim.swarm().nodes().get("w2").status().address());
+    assertThat(services.uri("web", 8080)).hasHost(hostOf("w2"));
     services.scale("web", 0);
     sim.pass(MINUTE);
     assertThatThrownBy(() -> services.uri("web", 8080)).isInstanceOf(UnavailableException.class);

@@ -412,7 +412,7 @@ public interface Services {
    * Returns an address at which clients can reach a published TCP port of a service, such as {@code
    * http://127.1.0.2:8080}. The address belongs to a node that is ready. For a port in host mode,
    * it belongs to the node of a running task. A simulated swarm opens no ports, so it returns a
-   * host below {@code .invalid}.
+   * host below {@code .invalid} whose first label contains the node's address.
    *
    * @param service the id or name of the service; the stack's prefix may be omitted if only one
    *     stack has such a service. A slot such as {@code web.2} selects the current task of that

@@ -428,10 +428,17 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
             Lookup.serviceOfAnyStack(view, task == null ? service : task.serviceId().toString()),
             host.nodes().nodeAddresses().keySet());
     URI uri = task == null ? ports.uri(port) : ports.uri(task, port, host.network());
-    // The address of a simulated node could belong to a real machine.
-    return host.options().time() instanceof VirtualTime
-        ? URI.create("http://simulated-swarm-opens-no-ports.invalid:" + uri.getPort())
-        : uri;
+    return host.options().time() instanceof VirtualTime ? unresolvable(uri) : uri;
+  }
+
+  /**
+   * Turns the address of a simulated node, which could belong to a real machine, into a name that
+   * cannot be resolved. The name still contains the address, so that a test can tell nodes apart.
+   */
+  private static URI unresolvable(URI uri) {
+    String address = uri.getHost().replaceAll("[\\[\\]]", "").replaceAll("\\W", "-");
+    return URI.create(
+        "http://node-" + address + ".simulated-swarm-opens-no-ports.invalid:" + uri.getPort());
   }
 
   @Override
