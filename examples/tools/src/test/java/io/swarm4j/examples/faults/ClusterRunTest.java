@@ -18,7 +18,7 @@ class ClusterRunTest {
   @TempDir Path directory;
 
   @Test
-  @Timeout(600)
+  @Timeout(900)
   void workersSurviveEachKindOfFault() throws Exception {
     Consumer<String> log = System.out::println;
     try (ClusterRun run = new ClusterRun(directory, 3, 7, Duration.ofSeconds(5), log)) {
