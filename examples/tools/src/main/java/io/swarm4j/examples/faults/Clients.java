@@ -33,6 +33,7 @@ final class Clients {
   private final AtomicInteger writes = new AtomicInteger();
   private final ReadWriteLock choice = new ReentrantReadWriteLock(true);
   private volatile Predicate<ManagerProcess> written = any -> true;
+  private volatile long minPauseMillis;
   private volatile boolean over;
 
   Clients(ConfirmedWrites ledger, Workload workload) {
@@ -53,6 +54,11 @@ final class Clients {
     for (String client : List.of(name + "/1", name + "/2")) {
       repeat(client, OVERWRITE_PAUSE_MILLIS, () -> overwrite(client, manager));
     }
+  }
+
+  /** Makes each client pause for at least the given time between two requests. */
+  void slowDown(long millis) {
+    minPauseMillis = millis;
   }
 
   private void overwrite(String client, ManagerProcess manager) throws InterruptedException {
@@ -96,7 +102,7 @@ final class Clients {
               try {
                 while (!over) {
                   request.run();
-                  Thread.sleep(pauseMillis);
+                  Thread.sleep(Math.max(pauseMillis, minPauseMillis));
                 }
               } catch (InterruptedException stop) {
                 Thread.currentThread().interrupt();

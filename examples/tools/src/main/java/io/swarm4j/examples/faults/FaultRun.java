@@ -114,6 +114,8 @@ final class FaultRun implements AutoCloseable {
 
   /** Injects each fault that changes addresses once, and then checks the final state. */
   ConfirmedWrites runAddressFaults() throws IOException, InterruptedException {
+    // These faults restart many managers, which start slowly while the clients use all processors.
+    clients.slowDown(500);
     deploy();
     for (Kind kind : addressFaults()) {
       if (ledger.isSound()) {

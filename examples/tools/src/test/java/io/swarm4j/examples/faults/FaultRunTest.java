@@ -28,7 +28,7 @@ class FaultRunTest {
 
   @Test
   @Tag("integration")
-  @Timeout(600)
+  @Timeout(1200)
   @SuppressWarnings("ClosingStandardOutputStreams") // The run only prints to the stream.
   void fiveManagersLoseNothingWhenTheyGetEachOthersAddresses() throws Exception {
     ConfirmedWrites ledger;
