@@ -198,7 +198,7 @@ final class RaftNode implements AutoCloseable {
       BlockingWork reads =
           new BlockingWork(options.time(), "swarm-raft-" + options.id() + "-reads", watching);
       addCleanup(reads::finish);
-      quorum = new QuorumCheck(own, reads);
+      quorum = new QuorumCheck(own, reads, watching);
       division = own;
       known.begin(own::lastCommitted);
       addCleanup(

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -172,6 +173,46 @@ class RaftLogTest {
     group.network.heal();
     group.network.cut("e");
     group.get("b").log.barrier().toCompletableFuture().get();
+  }
+
+  @Test
+  void aLeaderAnswersBarriersWhicheverFollowerIsCutOffOrHangs() throws Exception {
+    TestRaftMember leader = leaderOfPatientGroup("b", "c");
+    for (Consumer<String> fault :
+        List.<Consumer<String>>of(group.network::cut, group.network::stall)) {
+      // The second fault strikes the follower that has confirmed the previous barrier.
+      for (String follower : List.of("b", "c")) {
+        fault.accept(follower);
+        try {
+          assertThat(leader.log.barrier()).succeedsWithin(Duration.ofSeconds(60));
+        } finally {
+          group.network.heal();
+        }
+      }
+    }
+  }
+
+  @Test
+  void aFollowerOfThreeAnswersABarrierWithItsLeaderButNotWithTheOtherFollower() throws Exception {
+    leaderOfPatientGroup("b", "c");
+    group.network.cut("c");
+    group.get("b").log.barrier().toCompletableFuture().get();
+
+    group.network.heal();
+    group.network.cut("a");
+
+    assertThatThrownBy(() -> group.get("b").log.barrier().toCompletableFuture().get())
+        .hasCauseInstanceOf(UnavailableException.class);
+  }
+
+  @Test
+  void aFollowerOfFourDoesNotCountItsLeaderTwice() throws Exception {
+    leaderOfPatientGroup("b", "c", "d");
+    group.get("b").log.barrier().toCompletableFuture().get();
+
+    List.of("c", "d").forEach(group.network::cut);
+
+    assertNoMajority(group.get("b"));
   }
 
   @Test

@@ -1,6 +1,8 @@
 package io.swarm4j.raft;
 
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.server.RaftServer;
 
@@ -8,12 +10,20 @@ import org.apache.ratis.server.RaftServer;
 final class TestNetwork extends JvmNetwork {
   private final Set<String> cut = ConcurrentHashMap.newKeySet();
 
+  private final Map<String, CompletableFuture<Void>> stalled = new ConcurrentHashMap<>();
+
+  /** Makes each call to the member hang until {@link #heal} is called. */
+  void stall(String id) {
+    stalled.put(id, new CompletableFuture<>());
+  }
+
   void cut(String id) {
     cut.add(id);
   }
 
   void heal() {
     cut.clear();
+    stalled.values().forEach(calls -> calls.complete(null));
   }
 
   boolean isCut(String id) {
@@ -22,6 +32,7 @@ final class TestNetwork extends JvmNetwork {
 
   @Override
   RaftServer reach(String from, String to) {
+    stalled.getOrDefault(to, CompletableFuture.completedFuture(null)).join();
     return cut.contains(from) || cut.contains(to) ? null : super.reach(from, to);
   }
 }

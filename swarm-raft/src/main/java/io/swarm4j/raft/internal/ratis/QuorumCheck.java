@@ -1,16 +1,21 @@
 package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
@@ -28,6 +33,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The member that serves the read therefore asks the other members for their terms. It does so
  * with a pre-vote request that cannot be granted. Such a request has no side effects, and managers
  * of every version answer it.
+ *
+ * <p>A read asks as few members as possible. The leader's reply with the commit index counts as its
+ * confirmation, so a follower in a group of three asks nobody. Otherwise a read first asks the
+ * members that confirmed the previous read, and asks the rest if one of those fails or is slow. The
+ * timer decides only whom to ask, never whether a read is confirmed.
  */
 public final class QuorumCheck {
   /**
@@ -39,74 +49,112 @@ public final class QuorumCheck {
 
   private static final long NO_ANSWER = -1;
 
+  /** How long a read waits for the members that it has asked first, before it asks the rest. */
+  private static final Duration DELAY_BEFORE_ASKING_ALL = Duration.ofMillis(2);
+
   private final Division division;
   private final Executor blocking;
+  private final Loop timers;
   private final Map<RaftPeerId, Peer> peers = new ConcurrentHashMap<>();
+
+  /** The peers whose answers confirmed the latest read. */
+  private volatile Set<RaftPeerId> quickest = Set.of();
 
   /**
    * Creates a quorum check that has at most one query in flight for each peer, and that runs these
    * queries on {@code blocking}.
    */
-  public QuorumCheck(Division division, Executor blocking) {
+  public QuorumCheck(Division division, Executor blocking, Loop timers) {
     this.division = division;
     this.blocking = blocking;
+    this.timers = timers;
   }
 
   /**
-   * Starts asking all Raft members for their current terms. The returned round uses only the
-   * answers to queries that are sent after this call.
+   * Starts asking Raft members for their current terms. The returned round uses only the answers to
+   * queries that are sent after this call.
    */
   public Round begin() {
     Round round = new Round();
-    for (RaftPeer member : division.ratis().getRaftConf().getCurrentPeers()) {
-      // Starts asking the member for its Raft term. The returned future is not needed here, because
-      // the Round object stores it.
-      var unused = round.termOf(member);
-    }
+    quickest.forEach(round::ask);
     return round;
   }
 
-  /**
-   * Collects the current Raft term of each member, in order to confirm one linearizable read. This
-   * class is not thread-safe.
-   */
+  /** Collects the current Raft terms of the members, in order to confirm one linearizable read. */
   public final class Round {
-    private final Map<RaftPeerId, CompletableFuture<Long>> terms = new HashMap<>();
+    /** The term of each member. A future completes only if its member is in {@link #asked}. */
+    private final Map<RaftPeerId, CompletableFuture<Long>> terms = new ConcurrentHashMap<>();
+
+    private final Set<RaftPeerId> asked = ConcurrentHashMap.newKeySet();
 
     private Round() {}
 
-    private CompletableFuture<Long> termOf(RaftPeer member) {
-      return terms.computeIfAbsent(
-          member.getId(),
-          id ->
-              id.equals(division.ratis().getId())
-                  ? CompletableFuture.completedFuture(division.ratis().getInfo().getCurrentTerm())
-                  : peers.computeIfAbsent(id, Peer::new).term());
+    private CompletableFuture<Long> termOf(RaftPeerId member) {
+      return terms.computeIfAbsent(member, id -> new CompletableFuture<>());
+    }
+
+    private void ask(RaftPeerId member) {
+      if (asked.add(member)) {
+        Callbacks.thenAccept(
+            peers.computeIfAbsent(member, Peer::new).term(), termOf(member)::complete);
+      }
+    }
+
+    private void assume(RaftPeerId member, long term) {
+      asked.add(member);
+      termOf(member).complete(term);
     }
 
     /**
      * Waits asynchronously until a majority of the current members has reported the given term.
-     * During a membership change, a majority of the previous members is required too.
+     * During a membership change, a majority of the previous members is required too. Call this
+     * method once, after the leader has supplied the commit index.
      *
+     * @param term a term of which this member had applied an entry before it contacted the leader
      * @return a future that completes on confirmation, or fails with {@link UnavailableException}
      *     as soon as a majority is no longer possible
      */
     public CompletableFuture<@Nullable Void> confirm(long term) {
+      RaftPeerId self = division.ratis().getId();
+      RaftPeerId leader = division.ratis().getInfo().getLeaderId();
+      long ownTerm = division.ratis().getInfo().getCurrentTerm();
+      assume(self, ownTerm);
+      // If this member is still in the term, it has contacted the only leader of that term. That
+      // member was still leading when it replied, so it had not voted in a newer term either.
+      if (leader != null && ownTerm == term) {
+        assume(leader, term);
+      }
+
       RaftConfiguration members = division.ratis().getRaftConf();
       CompletableFuture<@Nullable Void> present = majority(members.getCurrentPeers(), term);
       Collection<RaftPeer> former = members.getPreviousPeers();
-      return former.isEmpty() ? present : CompletableFuture.allOf(present, majority(former, term));
+      CompletableFuture<@Nullable Void> result =
+          former.isEmpty() ? present : CompletableFuture.allOf(present, majority(former, term));
+      return result.thenRun(
+          () ->
+              quickest =
+                  asked.stream()
+                      .filter(id -> !id.equals(self) && !id.equals(leader))
+                      .filter(id -> termOf(id).getNow(NO_ANSWER) == term)
+                      .collect(Collectors.toUnmodifiableSet()));
     }
 
-    private CompletableFuture<@Nullable Void> majority(Collection<RaftPeer> members, long term) {
+    private CompletableFuture<@Nullable Void> majority(Collection<RaftPeer> peers, long term) {
+      List<RaftPeerId> members = peers.stream().map(RaftPeer::getId).toList();
       CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
       int needed = members.size() / 2 + 1;
       if (members.isEmpty()) {
         result.completeExceptionally(unconfirmed());
       }
+      Runnable askAll =
+          () -> {
+            if (!result.isDone()) {
+              members.forEach(this::ask);
+            }
+          };
       AtomicInteger agreeing = new AtomicInteger();
       AtomicInteger possible = new AtomicInteger(members.size());
-      for (RaftPeer member : members) {
+      for (RaftPeerId member : members) {
         Callbacks.thenAccept(
             termOf(member),
             answer -> {
@@ -116,8 +164,16 @@ public final class QuorumCheck {
                 }
               } else if (possible.decrementAndGet() < needed) {
                 result.completeExceptionally(unconfirmed());
+              } else {
+                askAll.run();
               }
             });
+      }
+      if (members.stream().filter(asked::contains).count() < needed) {
+        askAll.run();
+      } else if (!result.isDone()) {
+        Timer slow = timers.schedule(DELAY_BEFORE_ASKING_ALL, askAll);
+        Callbacks.whenComplete(result, (confirmed, failure) -> slow.cancel());
       }
       return result;
     }
