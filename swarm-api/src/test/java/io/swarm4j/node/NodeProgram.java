@@ -122,11 +122,14 @@ public final class NodeProgram {
 
   /**
    * Returns a service on the network {@code back} that publishes its tasks' port under the same
-   * number.
+   * number. Each of the two nodes runs one task, so that each node's balancer serves one client.
    */
   private static ServiceSpec published(String image, int port) {
     ServiceSpec spec = ServiceSpec.of(image, image).withReplicas(2);
-    return spec.withTask(spec.task().withNetworks(List.of(NetworkAttachmentSpec.of("back"))))
+    return spec.withTask(
+            spec.task()
+                .withPlacement(spec.task().placement().withMaxReplicasPerNode(1))
+                .withNetworks(List.of(NetworkAttachmentSpec.of("back"))))
         .withEndpoint(EndpointSpec.publish(PortSpec.ingress(port, port)));
   }
 

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,6 +51,7 @@ import java.util.stream.IntStream;
 final class Fleet implements AutoCloseable {
   private static final Duration CALL = Duration.ofSeconds(60);
   private static final int JOINS_AT_A_TIME = 50;
+  private static final int JOIN_ATTEMPTS = 5;
   private static final int MAX_BACKLOG = 32;
   private static final RecordMarshaller<FromManager> WIRE =
       new RecordMarshaller<>(FromManager.class);
@@ -97,11 +99,27 @@ final class Fleet implements AutoCloseable {
     KeyPair key = CertificateAuthority.newKey();
     JoinRequest request =
         new JoinRequest(token.secret(), new Payload(CertificateAuthority.request(key)), name, null);
-    return client
-        .call(HostPort.parse(leader), NodeProtocol.JOIN, request, CALL)
+    return request(client, HostPort.parse(leader), request, JOIN_ATTEMPTS)
         .thenApply(
             admission -> agent(key, admission, name, Ip.v4(127, 1, 0, 1).plus(number).toString()))
         .toCompletableFuture();
+  }
+
+  /**
+   * Sends a join request, and repeats it after a transient failure, as a real node does. A manager
+   * that has just started on a busy machine can miss its deadline for the TLS handshake.
+   */
+  private static CompletionStage<Admission> request(
+      ManagerClient client, HostPort leader, JoinRequest request, int attempts) {
+    return client
+        .call(leader, NodeProtocol.JOIN, request, CALL)
+        .exceptionallyCompose(
+            failure ->
+                attempts > 1
+                        && failure instanceof ManagerClient.Refusal refusal
+                        && refusal.isTransient()
+                    ? request(client, leader, request, attempts - 1)
+                    : CompletableFuture.failedFuture(failure));
   }
 
   private Agent agent(KeyPair key, Admission admission, String name, String address) {
