@@ -1,15 +1,22 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.testing.ForwardingLoop;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /** A loop whose monotonic clock is deliberately broken. */
-record FaultyClock(Loop loop, LongSupplier nanos) implements Loop {
+final class FaultyClock extends ForwardingLoop {
   private static final Duration TICK = Duration.ofMillis(100);
+
+  private final LongSupplier nanos;
+
+  private FaultyClock(Loop loop, LongSupplier nanos) {
+    super(loop);
+    this.nanos = nanos;
+  }
 
   /** Returns a loop whose monotonic clock follows the wall clock, including its jumps. */
   static Loop ofTheWall(Loop loop) {
@@ -32,30 +39,5 @@ record FaultyClock(Loop loop, LongSupplier nanos) implements Loop {
   @Override
   public long nanoTime() {
     return nanos.getAsLong();
-  }
-
-  @Override
-  public void execute(Runnable task) {
-    loop.execute(task);
-  }
-
-  @Override
-  public Timer schedule(Duration delay, Runnable task) {
-    return loop.schedule(delay, task);
-  }
-
-  @Override
-  public Instant now() {
-    return loop.now();
-  }
-
-  @Override
-  public boolean isCurrent() {
-    return loop.isCurrent();
-  }
-
-  @Override
-  public void close() {
-    loop.close();
   }
 }

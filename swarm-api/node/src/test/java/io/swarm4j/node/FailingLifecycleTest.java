@@ -9,21 +9,17 @@ import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeDirectory;
-import io.swarm4j.time.Chance;
+import io.swarm4j.testing.ForwardingLoop;
+import io.swarm4j.testing.ForwardingTime;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.RealTime;
-import io.swarm4j.time.Time;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -149,8 +145,7 @@ class FailingLifecycleTest {
   }
 
   /** Real time that fails to create a loop for the test's thread, or to close loops cleanly. */
-  private static final class FailingTime implements Time {
-    private final Time real = new RealTime();
+  private static final class FailingTime extends ForwardingTime {
     private final Thread test = Thread.currentThread();
     private final AtomicInteger loopsBeforeFailure = new AtomicInteger(Integer.MAX_VALUE);
     private volatile boolean failsToClose;
@@ -160,38 +155,15 @@ class FailingLifecycleTest {
       if (Thread.currentThread() == test && loopsBeforeFailure.getAndDecrement() == 0) {
         throw new OutOfMemoryError("unable to create native thread " + name);
       }
-      Loop loop = real.newLoop(name);
-      return (Loop)
-          Proxy.newProxyInstance(
-              Loop.class.getClassLoader(),
-              new Class<?>[] {Loop.class},
-              (proxy, method, arguments) -> {
-                Object result = method.invoke(loop, arguments);
-                if (failsToClose && method.getName().equals("close")) {
-                  throw new NoClassDefFoundError("closing " + name);
-                }
-                return result;
-              });
-    }
-
-    @Override
-    public Instant now() {
-      return real.now();
-    }
-
-    @Override
-    public long nanoTime() {
-      return real.nanoTime();
-    }
-
-    @Override
-    public ThreadFactory newThreads(String name) {
-      return real.newThreads(name);
-    }
-
-    @Override
-    public Chance newChance() {
-      return real.newChance();
+      return new ForwardingLoop(super.newLoop(name)) {
+        @Override
+        public void close() {
+          super.close();
+          if (failsToClose) {
+            throw new NoClassDefFoundError("closing " + name);
+          }
+        }
+      };
     }
   }
 }

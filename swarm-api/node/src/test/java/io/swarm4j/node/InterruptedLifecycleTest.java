@@ -14,19 +14,16 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.NodeLifecycle.State;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeDirectory;
-import io.swarm4j.time.Chance;
+import io.swarm4j.testing.ForwardingTime;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -116,34 +113,13 @@ class InterruptedLifecycleTest {
 
   /** Returns a real time that holds the caller when it starts a manager. */
   private Time holdingManagers() {
-    Time real = new RealTime();
-    return new Time() {
+    return new ForwardingTime() {
       @Override
       public Loop newLoop(String name) {
         if (name.endsWith("-manager")) {
           hold();
         }
-        return real.newLoop(name);
-      }
-
-      @Override
-      public Instant now() {
-        return real.now();
-      }
-
-      @Override
-      public long nanoTime() {
-        return real.nanoTime();
-      }
-
-      @Override
-      public ThreadFactory newThreads(String name) {
-        return real.newThreads(name);
-      }
-
-      @Override
-      public Chance newChance() {
-        return real.newChance();
+        return super.newLoop(name);
       }
     };
   }
