@@ -2,7 +2,7 @@ package io.swarm4j.fields;
 
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Payload;
-import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Subnet;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.ParameterizedType;
@@ -18,12 +18,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Finds the record components below {@link ServiceSpec} by reflection. A component is identified by
- * a key such as {@code ContainerSpec.user}.
+ * Finds the record components of specs by reflection. A component is identified by a key such as
+ * {@code ContainerSpec.user}.
  */
 final class Components {
   /** Records that stand for a single value, whose components are not settings of their own. */
-  private static final Set<Class<?>> VALUES = Set.of(Ip.class, Payload.class);
+  private static final Set<Class<?>> VALUES = Set.of(Ip.class, Payload.class, Subnet.class);
 
   private Components() {}
 
@@ -32,7 +32,7 @@ final class Components {
    *
    * @param replace returns a copy of the whole spec with another value at this place
    */
-  record Place(RecordComponent component, Object value, Function<Object, ServiceSpec> replace) {
+  record Place(RecordComponent component, Object value, Function<Object, Record> replace) {
 
     String key() {
       return Components.key(component);
@@ -64,10 +64,10 @@ final class Components {
     return Array.get(Array.newInstance(type, 1), 0);
   }
 
-  /** Returns all components that are reachable from a type, by key. */
-  static Map<String, RecordComponent> below(Type root) {
+  /** Returns all components that are reachable from the types, by key. */
+  static Map<String, RecordComponent> below(Type... roots) {
     Map<String, RecordComponent> found = new TreeMap<>();
-    collect(root, found);
+    Stream.of(roots).forEach(root -> collect(root, found));
     return found;
   }
 
@@ -86,18 +86,17 @@ final class Components {
   }
 
   /** Returns every place of every component in the spec. */
-  static List<Place> in(ServiceSpec spec) {
+  static List<Place> in(Record spec) {
     List<Place> places = new ArrayList<>();
-    walk(spec, ServiceSpec.class::cast, places);
+    walk(spec, Record.class::cast, places);
     return places;
   }
 
-  private static void walk(
-      Object value, Function<Object, ServiceSpec> replace, List<Place> places) {
+  private static void walk(Object value, Function<Object, Record> replace, List<Place> places) {
     if (value instanceof List<?> list) {
       for (int i = 0; i < list.size(); i++) {
         int index = i;
-        Function<Object, ServiceSpec> replaceElement =
+        Function<Object, Record> replaceElement =
             element -> {
               List<Object> copy = new ArrayList<>(list);
               copy.set(index, element);

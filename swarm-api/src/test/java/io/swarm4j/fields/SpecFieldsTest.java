@@ -8,26 +8,18 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.swarm4j.engine.json.Json;
-import io.swarm4j.engine.json.ServiceSpecJson;
 import io.swarm4j.fields.Components.Place;
-import io.swarm4j.model.Config;
+import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.ContainerSpec;
-import io.swarm4j.model.Meta;
 import io.swarm4j.model.Mount;
-import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Privileges;
 import io.swarm4j.model.ResourceRequirements;
-import io.swarm4j.model.Secret;
+import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.store.StoreTransaction;
-import io.swarm4j.store.View;
-import io.swarm4j.time.Chance;
-import io.swarm4j.time.Ids;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -38,13 +30,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that no component of a service's spec is forgotten by the Engine API, the compose reader
- * or a runtime. A component that does not belong in one of these places needs a reason in {@code
+ * Checks that no component of a spec is forgotten by the Engine API, the compose reader or a
+ * runtime. A component that does not belong in one of these places needs a reason in {@code
  * exceptions.tsv}.
  */
 class SpecFieldsTest {
-  private static final Set<String> ALL = Components.below(ServiceSpec.class).keySet();
-  private static final List<ServiceSpec> SAMPLES = SampleSpecs.all();
+  private static final List<Record> SAMPLES = SampleSpecs.all();
   private static final JavaClasses CODE =
       new ClassFileImporter()
           .withImportOption(
@@ -56,7 +47,7 @@ class SpecFieldsTest {
   void everyComponentHasASampleValue() throws IOException {
     assertHandledOrExcepted(
         "sample",
-        ALL,
+        SampleSpecs.ALL_KEYS,
         SampleSpecs.keysSetIn(SAMPLES),
         "give these components a value in SampleSpecs");
   }
@@ -65,8 +56,9 @@ class SpecFieldsTest {
   void everyComponentHasAComposeKey() throws IOException {
     assertHandledOrExcepted(
         "compose",
-        ALL,
-        SampleSpecs.keysSetIn(SampleSpecs.COMPOSE.services()),
+        Components.below(ServiceSpec.class, NetworkSpec.class, SecretSpec.class, ConfigSpec.class)
+            .keySet(),
+        SampleSpecs.keysSetIn(SampleSpecs.ofComposeFile()),
         "read these components in io.swarm4j.compose, and use their keys in full.yml");
   }
 
@@ -93,15 +85,10 @@ class SpecFieldsTest {
    * that holds further records counts if it is still set.
    */
   private static Set<String> surviving(boolean asUpdate) {
-    View state = stateWithReferencedObjects();
     Set<String> keys = new TreeSet<>();
-    for (ServiceSpec sent : SAMPLES) {
-      byte[] json = Json.bytes(ServiceSpecJson.write(sent, false, state));
+    for (Record sent : SAMPLES) {
       List<Place> received =
-          Components.in(ServiceSpecJson.read(Json.read(json), asUpdate ? sent : null, state))
-              .stream()
-              .filter(Place::isSet)
-              .toList();
+          Components.in(EngineRoundTrip.of(sent, asUpdate)).stream().filter(Place::isSet).toList();
       for (Place place : Components.in(sent)) {
         boolean holdsRecords = !Components.below(place.component().getGenericType()).isEmpty();
         if (received.stream()
@@ -112,19 +99,6 @@ class SpecFieldsTest {
       }
     }
     return keys;
-  }
-
-  private static View stateWithReferencedObjects() {
-    StoreTransaction tx = new StoreTransaction(View.EMPTY, Instant.EPOCH, Integer.MAX_VALUE);
-    Ids ids = new Ids(Chance.seeded(1));
-    SampleSpecs.COMPOSE.networks().forEach(spec -> tx.put(Network.create(ids.network(), spec)));
-    SampleSpecs.COMPOSE
-        .secrets()
-        .forEach(spec -> tx.put(new Secret(ids.secret(), Meta.NEW, spec, 1)));
-    SampleSpecs.COMPOSE
-        .configs()
-        .forEach(spec -> tx.put(new Config(ids.config(), Meta.NEW, spec, 1)));
-    return tx.result();
   }
 
   /** A runtime must read a setting either to apply it or to refuse the task. */

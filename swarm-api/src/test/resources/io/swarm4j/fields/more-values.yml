@@ -29,6 +29,9 @@ services:
     healthcheck: {interval: 7s, timeout: 7s, retries: 7, start_period: 7s, start_interval: 7s}
     networks:
       front: {driver_opts: {a: b}}
+      inner: {}
     deploy:
       restart_policy: {delay: 7s}
       update_config: {failure_action: rollback, monitor: 7s, x-hold: {before: [requested]}}
+networks:
+  inner: {internal: true, enable_ipv6: true, driver: bridge, driver_opts: {a: b}}

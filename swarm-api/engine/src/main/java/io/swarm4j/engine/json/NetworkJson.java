@@ -141,7 +141,12 @@ public final class NetworkJson {
           if (pool.range() != null) {
             node.put("IPRange", pool.range().toString());
           }
-          return node.put("Gateway", gateway(pool).toString());
+          node.put("Gateway", gateway(pool).toString());
+          if (!pool.reserved().isEmpty()) {
+            ObjectNode reserved = node.putObject("AuxiliaryAddresses");
+            pool.reserved().forEach((name, address) -> reserved.put(name, address.toString()));
+          }
+          return node;
         });
   }
 
