@@ -39,6 +39,8 @@ class OneAddressTest {
                     "sh",
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx256m",
+                    "-XX:+UseSerialGC",
+                    "-XX:TieredStopAtLevel=1",
                     "-cp",
                     System.getProperty("java.class.path"),
                     OneAddressMachine.class.getName()))

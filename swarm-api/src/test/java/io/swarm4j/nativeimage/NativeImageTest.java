@@ -68,6 +68,8 @@ class NativeImageTest {
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
                 "-javaagent:" + agent,
                 "-cp",
                 System.getProperty("java.class.path"),

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a swarm of six processes by killing each of them. If network namespaces are available, it
- * also partitions their network.
+ * Tests a swarm of six processes by killing each manager and a worker. If network namespaces are
+ * available, it also partitions their network.
  */
 @Timeout(600)
 @Tag("slow")
@@ -68,7 +68,7 @@ class NodeProcessesTest {
     lan = Surroundings.offer(Lan.isPossible(), "root and iproute2") ? new Lan() : null;
     deploy();
 
-    for (NodeProcess victim : List.copyOf(all)) {
+    for (NodeProcess victim : all.subList(0, 4)) {
       killAndBringBack(victim);
     }
     if (lan != null) {

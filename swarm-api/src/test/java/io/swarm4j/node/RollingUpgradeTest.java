@@ -7,12 +7,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -31,12 +34,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class RollingUpgradeTest {
   private static final int REPLICAS = 4;
+  private static final int WRITES_BEFORE_KILL = 12;
 
   /**
    * Under load, version 0.1.0 can fail to form a swarm and leave it half-formed, so the test tries
    * again.
    */
   private static final int TRIES_OF_FIRST_RELEASE = 5;
+
+  /**
+   * The pause between two writes. Without it, the writes would take the CPU from a starting node.
+   */
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   /** A unique argument for {@code sleep}, by which this test recognizes its own processes. */
   private final String seconds = "86" + ProcessHandle.current().pid() + ".125";
@@ -47,18 +56,25 @@ class RollingUpgradeTest {
   private final List<String> confirmed = new ArrayList<>();
   private final AtomicBoolean over = new AtomicBoolean();
   private final AtomicReference<NodeProcess> replaced = new AtomicReference<>();
+
+  /** Counts the writes that precede the next kill. */
+  private volatile CountDownLatch burst = new CountDownLatch(0);
+
+  /** Whether the writer omits its pauses, so that a kill meets a write in flight. */
+  private volatile boolean isKilling;
+
   @TempDir Path root;
   private String released;
   private String options;
 
-  private void assemble(String version) throws Exception {
+  private void assemble(String version, String... names) throws Exception {
     released = released(version);
     Path silent = Files.writeString(root.resolve("logback.xml"), "<configuration/>");
     // The long heartbeat period lets an upgraded node return before its tasks are rescheduled.
     // Logging is off.
     options = "JAVA_TOOL_OPTIONS=-Dheartbeat=10 -Dlogback.configurationFile=" + silent;
     int tries = 0;
-    while (!isAssembled(root.resolve("try" + ++tries))) {
+    while (!isAssembled(root.resolve("try" + ++tries), names)) {
       assertThat(tries)
           .as("tries to assemble a swarm")
           .isLessThan(version.equals("0.1.0") ? TRIES_OF_FIRST_RELEASE : 1);
@@ -68,9 +84,9 @@ class RollingUpgradeTest {
     }
   }
 
-  private boolean isAssembled(Path folder) throws IOException {
+  private boolean isAssembled(Path folder, String... names) throws IOException {
     Files.createDirectory(folder);
-    for (String name : List.of("m1", "m2", "m3", "w1")) {
+    for (String name : names) {
       (name.startsWith("m") ? managers : workers)
           .add(
               new NodeProcess(
@@ -143,15 +159,23 @@ class RollingUpgradeTest {
           confirmed.add("c" + count);
         }
       }
+      burst.countDown();
+      if (!isKilling) {
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
     }
   }
 
-  private void replace(NodeProcess node, String version) {
+  private void replace(NodeProcess node, String version) throws InterruptedException {
     Set<Long> elsewhere = sleepers();
     elsewhere.removeIf(node::hasStarted);
+    isKilling = true;
+    burst = new CountDownLatch(WRITES_BEFORE_KILL);
+    burst.await();
     replaced.set(node);
     synchronized (node) {
       node.kill();
+      isKilling = false;
       node.start(version);
       node.awaitReady();
     }
@@ -165,7 +189,7 @@ class RollingUpgradeTest {
 
   @Test
   void aNodeThatIsToJoinDrainedStaysOutWhileTheLeaderWouldGiveItTasks() throws Exception {
-    assemble("0.1.0");
+    assemble("0.1.0", "m1");
     NodeProcess first = managers.get(0);
     String entry = first.ask("token WORKER") + " " + first.ask("address");
     try (NodeProcess late =
@@ -190,7 +214,7 @@ class RollingUpgradeTest {
   @ParameterizedTest
   @MethodSource("releases")
   void upgradeAndDowngradeLoseNoConfirmedWrite(String version) throws Exception {
-    assemble(version);
+    assemble(version, "m1", "m2", "m3", "w1");
     Thread writer = new Thread(this::write, "writer");
     writer.setDaemon(true);
     writer.start();

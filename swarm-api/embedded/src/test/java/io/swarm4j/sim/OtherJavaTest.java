@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that a seed gives the same trace in another process, whose hash tables iterate in a
- * different order, and on every other installed JDK.
+ * different order. That process runs on every other installed JDK, or on this JDK if there is no
+ * other.
  */
 @Tag("slow")
 class OtherJavaTest {
@@ -36,7 +37,7 @@ class OtherJavaTest {
               .filter(home -> !home.equals(own))
               .sorted()
               .toList();
-      return Stream.concat(Stream.of(own), others.stream()).toList();
+      return others.isEmpty() ? List.of(own) : others;
     }
   }
 

@@ -18,7 +18,11 @@ class FullManagerTest {
   void aNodeTooManyIsRefusedWithTheReasonAndTheOthersStayReady(@TempDir Path folder)
       throws InterruptedException {
     try (BenchProcess manager =
-            new BenchProcess(SessionsNode.class, folder, "m1", List.of("-Xmx80m", "-XX:+UseG1GC"));
+            new BenchProcess(
+                SessionsNode.class,
+                folder,
+                "m1",
+                List.of("-Xmx80m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1"));
         Fleet fleet = new Fleet()) {
       manager.get("init");
       String token = manager.get("token WORKER");

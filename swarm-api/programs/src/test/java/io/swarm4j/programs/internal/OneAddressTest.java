@@ -94,6 +94,7 @@ class OneAddressTest {
                 "sh",
                 JavaCommand.OWN_HOME.resolve("bin/java").toString(),
                 "-Xmx256m",
+                "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-Dswarm4j.test.java=" + jdk,
                 "-cp",
