@@ -155,8 +155,19 @@ final class OutcomeWait {
     return host.convergenceOf(view, view.service(id), steady);
   }
 
-  private @Nullable Convergence judge(View view, ServiceId id) {
-    Convergence outcome = convergenceOf(view, id).judge(id);
+  /**
+   * Captures the state, the time and the port problems of each service. One evaluation must use a
+   * single snapshot. Otherwise a service could be too young to have converged, and then be too old
+   * to need a timer.
+   */
+  private Map<ServiceId, Convergences> snapshot(View view) {
+    Map<ServiceId, Convergences> snapshot = new LinkedHashMap<>();
+    services.forEach(id -> snapshot.put(id, convergenceOf(view, id)));
+    return snapshot;
+  }
+
+  private @Nullable Convergence judge(Convergences present, ServiceId id) {
+    Convergence outcome = present.judge(id);
     return hasYetToComplete(outcome) ? null : outcome;
   }
 
@@ -176,7 +187,9 @@ final class OutcomeWait {
         services.stream()
             .map(view::service)
             .anyMatch(service -> service != null && !service.spec().task().dependsOn().isEmpty());
-    if (outcomes(view) != null) {
+    boolean isLed = host.state().isLed();
+    Map<ServiceId, Convergences> snapshot = snapshot(view);
+    if (isLed && outcomes(snapshot) != null) {
       confirming = true;
       host.network()
           .inForce(host.known().revision())
@@ -186,13 +199,13 @@ final class OutcomeWait {
     next.cancel();
     MonotonicTime now = MonotonicTime.now(loop);
     if (deadEnd != null
-        && host.state().isLed()
-        && deadEnd.isReached(view, id -> judge(view, id), now)) {
+        && isLed
+        && deadEnd.isReached(view, id -> judge(convergenceOf(view, id), id), now)) {
       giveUp(start.until(now));
       return;
     }
-    boolean soon = !host.state().isLed() || (deadEnd != null && deadEnd.isGracePeriodRunning());
-    Duration wait = soon ? POLL_INTERVAL : untilNext(view);
+    boolean soon = !isLed || (deadEnd != null && deadEnd.isGracePeriodRunning());
+    Duration wait = soon ? POLL_INTERVAL : untilNext(snapshot);
     next = wait == null ? Timer.NONE : loop.schedule(wait, this::check);
   }
 
@@ -203,7 +216,8 @@ final class OutcomeWait {
    */
   private void confirm() {
     confirming = false;
-    Map<ServiceId, Convergence> outcomes = outcomes(host.known());
+    Map<ServiceId, Convergence> outcomes =
+        host.state().isLed() ? outcomes(snapshot(host.known())) : null;
     if (outcomes != null) {
       result.complete(outcomes);
     } else if (late) {
@@ -213,13 +227,10 @@ final class OutcomeWait {
     }
   }
 
-  private @Nullable Map<ServiceId, Convergence> outcomes(View view) {
-    if (!host.state().isLed()) {
-      return null;
-    }
+  private @Nullable Map<ServiceId, Convergence> outcomes(Map<ServiceId, Convergences> snapshot) {
     Map<ServiceId, Convergence> outcomes = new LinkedHashMap<>();
     for (ServiceId id : services) {
-      Convergence outcome = judge(view, id);
+      Convergence outcome = judge(Objects.requireNonNull(snapshot.get(id)), id);
       if (outcome == null || outcome instanceof Convergence.TimedOut) {
         // Keeps waiting, because the service is still changing or waits for a paused node, which
         // may be reactivated before the timeout.
@@ -234,10 +245,10 @@ final class OutcomeWait {
    * Returns how long to wait before evaluating the services again if the state does not change, or
    * null if only a state change can produce an outcome.
    */
-  private @Nullable Duration untilNext(View view) {
+  private @Nullable Duration untilNext(Map<ServiceId, Convergences> snapshot) {
     List<Duration> waits = new ArrayList<>();
     for (ServiceId id : services) {
-      Convergences present = convergenceOf(view, id);
+      Convergences present = Objects.requireNonNull(snapshot.get(id));
       Instant due = present.next(id);
       if (due.isBefore(Instant.MAX)) {
         waits.add(Duration.between(present.now(), due));
