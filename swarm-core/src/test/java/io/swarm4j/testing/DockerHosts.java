@@ -94,6 +94,11 @@ public final class DockerHosts implements BeforeAllCallback, AfterAllCallback {
     THAW
   }
 
+  /** Makes the helper image for containers in tests on a host, and returns the image's id. */
+  public String helperImage(Host host) {
+    return run(List.of(script(), "helper", bed.id, host.name()));
+  }
+
   /** Returns all hosts. */
   public List<Host> all() {
     return bed.hosts;
