@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -64,6 +65,17 @@ final class FaultCoverage {
     if (known == null || known.status().container() == null || task.addresses().isEmpty()) {
       return Optional.empty();
     }
+    Peer owner = tasks.networkOwner(task);
+    if (owner != null && separates(rules, task.peer(), owner)) {
+      return Optional.of(
+          "cannot tell the traffic of task "
+              + task.peer().slot()
+              + " from that of "
+              + owner.slot()
+              + ", whose network it shares; name "
+              + owner.service()
+              + " in the fault");
+    }
     String why =
         !hasRelays.getAsBoolean()
             ? "this swarm has no data plane in user space, which network faults require"
@@ -101,6 +113,28 @@ final class FaultCoverage {
     }
     Peer application = Peer.ofApplication("");
     return published.stream().anyMatch(task -> apply(rules, application, task));
+  }
+
+  /**
+   * Checks whether a rule names a task, but would miss traffic because that traffic counts as the
+   * traffic of {@code owner}.
+   */
+  private boolean separates(List<TrafficRule> rules, Peer task, Peer owner) {
+    Peer unnamed = new Peer(task.node(), "*", "*");
+    BiPredicate<BiPredicate<Peer, Peer>, Peer> misses =
+        (rule, other) ->
+            rule.test(task, other)
+                && !rule.test(unnamed, other)
+                && (other.equals(owner) || !rule.test(owner, other));
+    return peers()
+        .filter(other -> !other.equals(task))
+        .anyMatch(
+            other ->
+                rules.stream()
+                    .anyMatch(
+                        rule ->
+                            misses.test(rule::matches, other)
+                                || misses.test((from, to) -> rule.matches(to, from), other)));
   }
 
   private boolean concerns(List<TrafficRule> rules, Peer task, View view) {

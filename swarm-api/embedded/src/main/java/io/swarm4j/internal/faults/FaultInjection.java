@@ -5,6 +5,7 @@ import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.PortMap;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.store.Log;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * instance has two threads: a {@link RelayLoop} moves the traffic of tasks, and an event loop
  * delays the messages of agents and managers.
  *
- * <p>Faults are applied in user space, so they need no privileges. In return, they affect only
- * traffic that passes through a relay, and cannot lose or reorder single TCP packets. Thread-safe.
+ * <p>Faults are applied in user space, so this JVM needs no privileges. In return, they affect only
+ * traffic that passes through a relay or through the {@link PacketSwitch}. Thread-safe.
  */
 public final class FaultInjection implements AutoCloseable {
   private final Rules rules = new Rules();
@@ -36,6 +37,7 @@ public final class FaultInjection implements AutoCloseable {
   private final Supplier<View> views;
   private final Loop loop;
   private final RelayLoop relayLoop;
+  private final PacketSwitch packets;
   private final FaultsApi api;
   private volatile @Nullable TaskRelays relays;
 
@@ -51,6 +53,7 @@ public final class FaultInjection implements AutoCloseable {
     this.views = views;
     this.relayLoop = new RelayLoop(time, "swarm-" + swarm + "-relays");
     this.loop = time.newLoop("swarm-" + swarm + "-faults");
+    this.packets = new PacketSwitch(relayLoop, rules, tasks);
     this.api =
         new FaultsApi(
             new Waiting(time),
@@ -73,6 +76,12 @@ public final class FaultInjection implements AutoCloseable {
             })
         .exceptionally(closed -> false)
         .join();
+    packets.enforce();
+  }
+
+  /** Returns the component that applies network faults to the packets between containers. */
+  public PacketFaults packets() {
+    return packets;
   }
 
   /** Returns the public API through which users inject faults. */

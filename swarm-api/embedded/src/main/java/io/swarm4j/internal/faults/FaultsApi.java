@@ -193,7 +193,12 @@ final class FaultsApi implements Faults {
       added.add(withoutAgent(side));
       added.addAll(bothWays(side, side.negate(), Effect.SILENCE, 0));
     }
-    rules.add(added);
+    try {
+      rules.add(added);
+    } catch (RuntimeException refused) {
+      signals.thaw(frozen);
+      throw refused;
+    }
     return new ActiveFault(text, added, Target.PROCESSES, null, () -> signals.thaw(frozen)).begun();
   }
 
@@ -264,7 +269,7 @@ final class FaultsApi implements Faults {
             text
                 + " is refused, because task "
                 + task.peer().slot()
-                + " is not a program; only the files of programs can be erased");
+                + " is not a program or a container of the test, so its files cannot be erased");
       }
       disks.add(disk);
     }

@@ -38,6 +38,7 @@ final class LocalTasks {
   private final Map<TaskId, Supplier<Map<InetSocketAddress, String>>> destinations =
       new ConcurrentHashMap<>();
   private final Map<TaskId, Consumer<Boolean>> disks = new ConcurrentHashMap<>();
+  private final Map<TaskId, Peer> networkOwners = new ConcurrentHashMap<>();
   private final List<Consumer<LocalTask>> onEnd = new CopyOnWriteArrayList<>();
 
   record LocalTask(TaskId id, Peer peer, List<Ip> addresses, Container container) {}
@@ -58,6 +59,7 @@ final class LocalTasks {
       List.of(covered, relayed, resolving).forEach(set -> set.remove(task.id()));
       destinations.remove(task.id());
       disks.remove(task.id());
+      networkOwners.remove(task.id());
     }
   }
 
@@ -111,6 +113,15 @@ final class LocalTasks {
    */
   @Nullable Consumer<Boolean> disk(LocalTask task) {
     return disks.get(task.id());
+  }
+
+  void sharesNetwork(TaskId id, Peer owner) {
+    networkOwners.put(id, owner);
+  }
+
+  /** Returns the task in whose network namespace a container runs, or null if it has its own. */
+  @Nullable Peer networkOwner(LocalTask task) {
+    return networkOwners.get(task.id());
   }
 
   void relayed(TaskId id) {

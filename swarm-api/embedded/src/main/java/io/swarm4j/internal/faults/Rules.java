@@ -1,5 +1,6 @@
 package io.swarm4j.internal.faults;
 
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.faults.TrafficRule.Effect;
 import java.time.Duration;
 import java.util.List;
@@ -25,9 +26,15 @@ final class Rules {
     watchers.remove(watcher);
   }
 
+  /** Adds rules. If a listener throws because it cannot apply them, they are removed again. */
   void add(List<TrafficRule> more) {
     rules.addAll(more);
-    watchers.forEach(Runnable::run);
+    try {
+      watchers.forEach(Runnable::run);
+    } catch (RuntimeException refused) {
+      Closeables.undoAfter(refused, () -> remove(more));
+      throw refused;
+    }
   }
 
   void remove(List<TrafficRule> ended) {
@@ -39,6 +46,16 @@ final class Rules {
     return rules.isEmpty()
         ? List.of()
         : rules.stream().filter(rule -> rule.effect() == effect && rule.applies(from, to)).toList();
+  }
+
+  /** Returns whether any rule matches the traffic between two peers, in either direction. */
+  boolean concern(Peer one, Peer other) {
+    return rules.stream().anyMatch(rule -> rule.matches(one, other) || rule.matches(other, one));
+  }
+
+  /** Returns whether any rule resets connections. */
+  boolean mayReset() {
+    return rules.stream().anyMatch(rule -> rule.effect() == Effect.RESET);
   }
 
   /** Returns whether data can travel from {@code from} to {@code to}. */

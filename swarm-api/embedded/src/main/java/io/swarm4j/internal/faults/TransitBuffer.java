@@ -64,6 +64,10 @@ final class TransitBuffer {
     return bytes >= CAPACITY;
   }
 
+  boolean isEmpty() {
+    return chunks.isEmpty();
+  }
+
   void add(ByteBuffer data) {
     chunks.add(new Chunk(data, loop.now()));
     bytes += data.capacity() + OVERHEAD;

@@ -1,0 +1,56 @@
+package io.swarm4j.internal;
+
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.TaskId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Applies injected network faults to the IP packets between containers. While no fault concerns two
+ * containers, their packets stay on the engine's network. Otherwise the packets are diverted
+ * through this JVM. Implementations are thread-safe.
+ */
+public interface PacketFaults {
+
+  /** The network namespace of a container. */
+  interface Namespace {
+    /** Returns the namespace's IPv4 address on each network of the engine, by network name. */
+    Map<String, Ip> addresses();
+
+    /**
+     * Diverts the packets for the given peers to {@code receiver}, and stops diverting all other
+     * packets. This method blocks until the change is in force.
+     *
+     * @param sourceByPeer maps the address of each peer to this namespace's address on that network
+     * @param receiver receives each diverted packet, and must not block
+     */
+    void divert(Map<Ip, Ip> sourceByPeer, Consumer<byte[]> receiver) throws IOException;
+
+    /** Passes a packet to the namespace as if it had arrived there. This method does not block. */
+    void deliver(byte[] packet);
+
+    /** Returns the open TCP connections of the namespace. This method blocks. */
+    List<Connection> connections() throws IOException;
+  }
+
+  /** The two ends of a socket, as the namespace that owns the socket sees them. */
+  record Connection(InetSocketAddress local, InetSocketAddress remote) {}
+
+  /**
+   * Attributes the traffic of a namespace to a task, and blocks until the current faults are in
+   * force for the task. Call this method before the task starts. A later call for the same
+   * namespace replaces the task.
+   *
+   * @throws io.swarm4j.model.ConflictException if a current fault cannot be applied
+   */
+  void attach(TaskId task, Namespace namespace);
+
+  /** Records that a task uses the namespace of another task, and has no addresses of its own. */
+  void share(TaskId task, Namespace namespace);
+
+  /** Forgets a namespace that no longer exists. This method blocks. */
+  void detach(Namespace namespace);
+}

@@ -1,0 +1,174 @@
+package io.swarm4j.internal.faults;
+
+import io.swarm4j.internal.PacketFaults;
+import io.swarm4j.internal.PacketFaults.Connection;
+import io.swarm4j.internal.faults.LocalTasks.LocalTask;
+import io.swarm4j.internal.faults.PacketLine.End;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.TaskId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Diverts the packets between those containers that a network fault concerns, and passes each
+ * packet to the {@link PacketLine} of its sender and receiver.
+ *
+ * <p>This class is thread-safe. A lock orders the changes of the diversions, which block the
+ * caller. The lines are accessed only on the relay loop.
+ */
+final class PacketSwitch implements PacketFaults {
+  private static final Logger LOG = LoggerFactory.getLogger(PacketSwitch.class);
+
+  /** How often the open connections are challenged before a reset counts as failed. */
+  private static final int MAX_RESET_ROUNDS = 5000;
+
+  private final RelayLoop loop;
+  private final Rules rules;
+  private final LocalTasks tasks;
+  private final Map<Namespace, End> ends = new ConcurrentHashMap<>();
+  private final Map<Ip, End> byAddress = new ConcurrentHashMap<>();
+  private final Map<Namespace, Map<Ip, Ip>> diverted = new HashMap<>();
+  private final Map<List<End>, PacketLine> lines = new HashMap<>();
+
+  PacketSwitch(RelayLoop loop, Rules rules, LocalTasks tasks) {
+    this.loop = loop;
+    this.rules = rules;
+    this.tasks = tasks;
+  }
+
+  @Override
+  public synchronized void attach(TaskId id, Namespace namespace) {
+    LocalTask task = tasks.get(id);
+    if (task != null) {
+      End end = new End(task.peer(), namespace);
+      closeLines(ends.put(namespace, end));
+      namespace.addresses().values().forEach(address -> byAddress.put(address, end));
+      enforce();
+    }
+  }
+
+  @Override
+  public void share(TaskId task, Namespace namespace) {
+    End owner = ends.get(namespace);
+    if (owner != null) {
+      tasks.sharesNetwork(task, owner.peer());
+    }
+  }
+
+  @Override
+  public synchronized void detach(Namespace namespace) {
+    End former = ends.remove(namespace);
+    byAddress.values().removeIf(end -> end.equals(former));
+    diverted.remove(namespace);
+    closeLines(former);
+    ends.values().forEach(this::divert);
+  }
+
+  /** Drops the packets that are still on their way from or to a task that has ended. */
+  private void closeLines(@Nullable End ended) {
+    if (ended != null) {
+      loop.execute(
+          () -> {
+            for (List<End> pair : List.copyOf(lines.keySet())) {
+              if (pair.contains(ended)) {
+                lines.remove(pair).close();
+              }
+            }
+          });
+    }
+  }
+
+  /**
+   * Applies the current rules to all containers, and blocks until they are in force.
+   *
+   * @throws ConflictException if a rule cannot be applied
+   */
+  synchronized void enforce() {
+    ends.values().forEach(this::divert);
+    ends.values().forEach(this::resetConnections);
+  }
+
+  private void divert(End end) {
+    Map<Ip, Ip> wanted = new HashMap<>();
+    for (End other : ends.values()) {
+      if (!other.equals(end) && rules.concern(end.peer(), other.peer())) {
+        Map<String, Ip> common = new HashMap<>(end.namespace().addresses());
+        common.keySet().retainAll(other.namespace().addresses().keySet());
+        common.forEach(
+            (network, own) -> wanted.put(other.namespace().addresses().get(network), own));
+      }
+    }
+    Namespace namespace = end.namespace();
+    Map<Ip, Ip> present = diverted.getOrDefault(namespace, Map.of());
+    if (wanted.equals(present)) {
+      return;
+    }
+    try {
+      namespace.divert(wanted, packet -> loop.execute(() -> forward(namespace, packet)));
+      diverted.put(namespace, wanted);
+    } catch (IOException failure) {
+      if (!present.keySet().containsAll(wanted.keySet())) {
+        throw cannotApply(end, String.valueOf(failure.getMessage()));
+      }
+      // A diversion that remains does no harm, because its packets pass unchanged.
+      LOG.debug("the diversions of task {} could not be removed", end.peer().slot(), failure);
+    }
+  }
+
+  private void forward(Namespace sender, byte[] bytes) {
+    Packet packet = new Packet(bytes);
+    End from = ends.get(sender);
+    End to = packet.isIpv4() ? byAddress.get(packet.destination()) : null;
+    if (from != null && to != null) {
+      lines.computeIfAbsent(List.of(from, to), pair -> newLine(from, to)).offer(packet);
+    }
+  }
+
+  private PacketLine newLine(End from, End to) {
+    PacketLine line = new PacketLine(loop, rules, from, to);
+    loop.add(line);
+    return line;
+  }
+
+  /**
+   * Resets the open connections that a rule resets. An idle connection would not notice the rule.
+   */
+  private void resetConnections(End end) {
+    if (!rules.mayReset() || diverted.getOrDefault(end.namespace(), Map.of()).isEmpty()) {
+      return;
+    }
+    try {
+      for (int round = 0; round < MAX_RESET_ROUNDS; round++) {
+        List<Connection> open =
+            end.namespace().connections().stream()
+                .filter(connection -> isReset(end, connection.remote()))
+                .toList();
+        if (open.isEmpty()) {
+          return;
+        }
+        open.forEach(connection -> end.namespace().deliver(Packet.challenge(connection)));
+      }
+    } catch (IOException failure) {
+      throw cannotApply(end, String.valueOf(failure.getMessage()));
+    }
+    throw cannotApply(end, "its open connections cannot be reset");
+  }
+
+  private boolean isReset(End end, InetSocketAddress remote) {
+    End other = byAddress.get(Ip.of(remote.getAddress()));
+    return other != null && !other.equals(end) && rules.resets(end.peer(), other.peer());
+  }
+
+  private static ConflictException cannotApply(End end, String reason) {
+    return new ConflictException(
+        "a network fault cannot be applied to task " + end.peer().slot() + ": " + reason);
+  }
+}
