@@ -139,9 +139,13 @@ public final class ComposeFile {
     warnings.forEach(reading::warn);
     List<Yaml> documents = new ArrayList<>();
     texts.forEach((name, text) -> documents.add(YamlReader.read(name, text, reading::fault)));
+    if (options.containers()) {
+      documents.replaceAll(ContainerTranslation::withLongBuilds);
+    }
     Yaml whole = merged(documents, reading);
     Map.Entry<String, String> first = texts.entrySet().iterator().next();
-    if (ProjectDetection.isProject(options.meaning(), first.getKey(), first.getValue(), whole)) {
+    if (options.containers()
+        || ProjectDetection.isProject(options.meaning(), first.getKey(), first.getValue(), whole)) {
       reading.readAsProject(Tree.text(whole, "name"));
       if (dotEnv && !options.selfContained()) {
         warnOfUnusedOverride(texts.keySet(), whole, reading);

@@ -30,6 +30,7 @@ public final class ComposeOptions {
   private final @Nullable Path directory;
   private final boolean strict;
   private final boolean selfContained;
+  private final boolean containers;
   private final Meaning meaning;
   private final Set<String> profiles;
   private final Set<String> services;
@@ -63,6 +64,7 @@ public final class ComposeOptions {
     directory = builder.directory;
     strict = builder.strict;
     selfContained = builder.selfContained;
+    containers = builder.containers;
     meaning = builder.meaning;
     profiles = builder.profiles;
     services = builder.services;
@@ -148,6 +150,17 @@ public final class ComposeOptions {
   }
 
   /**
+   * Returns whether the file is read for a swarm that runs it as containers. See {@link
+   * Builder#containers}.
+   *
+   * @return true if keys such as {@code build} take effect
+   * @since 0.6.0
+   */
+  public boolean containers() {
+    return containers;
+  }
+
+  /**
    * Returns the Compose profiles that are enabled explicitly. See {@link Builder#profiles}.
    *
    * @since 0.4.0
@@ -182,7 +195,7 @@ public final class ComposeOptions {
   public Builder toBuilder() {
     Builder builder = new Builder(stackName).environment(environment).strict(strict);
     builder.directory = directory;
-    builder.services(services).excludedServices(excludedServices);
+    builder.services(services).excludedServices(excludedServices).containers(containers);
     return builder.selfContained(selfContained).meaning(meaning).profiles(profiles);
   }
 
@@ -193,6 +206,7 @@ public final class ComposeOptions {
     private @Nullable Path directory;
     private boolean strict;
     private boolean selfContained;
+    private boolean containers;
     private Meaning meaning = Meaning.STACK;
     private Set<String> profiles = Set.of();
     private Set<String> services = Set.of();
@@ -257,6 +271,21 @@ public final class ComposeOptions {
      */
     public Builder meaning(Meaning whose) {
       meaning = Objects.requireNonNull(whose, "meaning");
+      return this;
+    }
+
+    /**
+     * Sets whether the file is read for a swarm that runs it with {@link
+     * io.swarm4j.Swarm.Builder#containers}. The file then has Compose's meaning, whatever {@link
+     * #meaning} says, and keys such as {@code build} and {@code network_mode} take effect. The
+     * default is false.
+     *
+     * @param enabled whether the services will run as containers of one engine
+     * @return this builder
+     * @since 0.6.0
+     */
+    public Builder containers(boolean enabled) {
+      containers = enabled;
       return this;
     }
 

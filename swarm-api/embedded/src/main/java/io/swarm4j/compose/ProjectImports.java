@@ -192,10 +192,24 @@ final class ProjectImports {
               Yaml mounted = inEach(rebasedProgram(service, folder), "volumes", "source", source);
               return under(inEach(mounted, "env_file", "path", path), path, "extends", "file");
             });
+    if (reading.options().containers()) {
+      moved =
+          Tree.withEach(
+              ContainerTranslation.withLongBuilds(moved),
+              "services",
+              (name, service) -> under(service, build -> rebasedBuild(build, prefix), "build"));
+    }
     for (String section : List.of("secrets", "configs")) {
       moved = Tree.withEach(moved, section, (name, payload) -> under(payload, path, "file"));
     }
     return moved;
+  }
+
+  private Yaml rebasedBuild(Yaml build, String prefix) {
+    return under(
+        Tree.withDefault(build, Tree.scalar(build.mark(), "."), "context"),
+        context -> prefixed(context, prefix, ContainerTranslation.RELATIVE_CONTEXT),
+        "context");
   }
 
   private static Yaml rebasedIncludes(Yaml includes, UnaryOperator<Yaml> path) {

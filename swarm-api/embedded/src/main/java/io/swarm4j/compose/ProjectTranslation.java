@@ -76,6 +76,11 @@ final class ProjectTranslation {
     ProjectTranslation project = new ProjectTranslation(root, reading);
     root = Tree.withEach(root, "services", project::service);
     root = ServiceSelection.withoutUnused(project.withoutDots(root, "services"), reading);
+    if (reading.options().containers()) {
+      root =
+          Tree.withEach(
+              root, "networks", new ContainerTranslation(project.services, reading)::network);
+    }
     return Tree.withEach(
         root,
         "networks",
@@ -138,7 +143,11 @@ final class ProjectTranslation {
     if (!isEnabled(written)) {
       return null;
     }
-    Yaml service = new SharedNamespaces(services, reading).translate(name, written);
+    Yaml service =
+        reading.options().containers()
+            ? new ContainerTranslation(services, reading).service(name, written)
+            : written;
+    service = new SharedNamespaces(services, reading).translate(name, service);
     for (String key : List.of("command", "entrypoint")) {
       if (Tree.get(service, key) instanceof Yaml.Scalar value && value.isNull()) {
         // Removes a command or entrypoint that is set to null, because null means that the image's

@@ -138,7 +138,7 @@ record SharedNamespaces(Map<String, Yaml> services, ReadContext reading) {
         : Tree.scalar(mount.mark(), String.join(":", sourceAndTarget).replace("$", "$$") + ":ro");
   }
 
-  private static Yaml dependingOn(Yaml service, String other, Mark at) {
+  static Yaml dependingOn(Yaml service, String other, Mark at) {
     Yaml written = Tree.get(service, "depends_on");
     Yaml byName =
         written == null ? service : Tree.with(service, Tree.byName(written), "depends_on");
