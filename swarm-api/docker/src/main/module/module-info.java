@@ -9,7 +9,11 @@ module io.swarm4j.docker {
   requires com.github.dockerjava.core;
   requires com.github.dockerjava.transport;
   requires com.github.dockerjava.transport.zerodep;
+  requires org.apache.commons.compress;
   requires org.slf4j;
 
   exports io.swarm4j.docker;
+
+  provides io.swarm4j.internal.ContainerRuntimes.Provider with
+      io.swarm4j.docker.PodRuntimes.Finder;
 }

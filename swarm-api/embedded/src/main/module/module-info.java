@@ -31,6 +31,7 @@ module io.swarm4j {
       io.swarm4j.server;
 
   uses io.swarm4j.StandIn;
+  uses io.swarm4j.internal.ContainerRuntimes.Provider;
   uses io.swarm4j.internal.ProgramImages.Provider;
   uses io.swarm4j.store.ReplicatedLogs;
 }

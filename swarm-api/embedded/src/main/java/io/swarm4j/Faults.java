@@ -149,8 +149,8 @@ public interface Faults {
    * write to, even if other services share them. Bind mounts are never touched.
    *
    * @param name the name of the service or slot
-   * @throws io.swarm4j.model.ConflictException if no task runs, or if a task is not a {@link
-   *     Program}
+   * @throws io.swarm4j.model.ConflictException if no task runs, or if a task is neither a {@link
+   *     Program} nor a {@linkplain Swarm.Builder#containers container of a test}
    * @since 0.5.0
    */
   default void loseDisk(String name) {

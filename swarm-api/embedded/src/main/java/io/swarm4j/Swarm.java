@@ -6,6 +6,7 @@ import io.swarm4j.compose.Stack;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.event.SwarmEvent;
+import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.ProgramImages;
@@ -38,6 +39,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.UsageReport;
 import io.swarm4j.scheduler.PlacementOptions;
@@ -54,10 +56,12 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,6 +70,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The entry point to a swarm, which is a group of nodes that run services. The swarm's managers
@@ -138,6 +143,19 @@ public final class Swarm implements AutoCloseable {
    */
   public static Builder builder() {
     return new Builder();
+  }
+
+  /**
+   * Checks whether a swarm with {@link Builder#containers} could start here, and logs the reason if
+   * it could not. Use this method to fall back to {@linkplain Builder#standIns stand-ins}.
+   *
+   * @return true if the artifact {@code swarm-docker} is present and a container engine answers
+   * @since 0.6.0
+   */
+  public static boolean canRunContainers() {
+    Optional<String> obstacle = ContainerRuntimes.obstacle();
+    obstacle.ifPresent(why -> LoggerFactory.getLogger(Swarm.class).info("{}", why));
+    return obstacle.isEmpty();
   }
 
   /**
@@ -823,6 +841,7 @@ public final class Swarm implements AutoCloseable {
     private final List<NodeOptions> extraNodes = new ArrayList<>();
     private final JvmImages.Builder images = JvmImages.builder();
     private final ProgramImages programs = new ProgramImages();
+    private @Nullable List<ServiceSpec> containers;
     private @Nullable RuntimeFactory runtime;
     private final Map<String, RuntimeFactory> runtimeOf = new LinkedHashMap<>();
     private final List<RuntimeFactory> addedRuntimes = new ArrayList<>();
@@ -945,6 +964,36 @@ public final class Swarm implements AutoCloseable {
      */
     public Builder standIns(Stack stack) {
       programs.addStandIns(stack);
+      return this;
+    }
+
+    /**
+     * Runs every image that is not registered as Java code or as a program as a container, for
+     * tests. All nodes use the container engine that Testcontainers would use. This JVM needs no
+     * route to the containers, and {@linkplain #faults faults} work between them. This requires the
+     * artifact {@code swarm-docker}.
+     *
+     * <pre>{@code
+     * ComposeOptions options = ComposeOptions.builder("shop").containers(true).build();
+     * var stack = ComposeFile.read(Path.of("compose.yml"), options);
+     * try (Swarm swarm = Swarm.builder().containers(stack).faults(true).start()) {
+     *   swarm.stacks().deploy(stack);
+     * }
+     * }</pre>
+     *
+     * <p>Closing the swarm removes its containers, networks and volumes. See {@code
+     * docs/containers-in-tests.md} in the manual.
+     *
+     * @param stacks the stacks whose images {@link #start} pulls or builds; this method does not
+     *     deploy them
+     * @return this builder
+     * @since 0.6.0
+     */
+    public Builder containers(Stack... stacks) {
+      List<ServiceSpec> services =
+          new ArrayList<>(Objects.requireNonNullElse(containers, List.of()));
+      Arrays.stream(stacks).forEach(stack -> services.addAll(stack.services()));
+      containers = services;
       return this;
     }
 
@@ -1206,7 +1255,17 @@ public final class Swarm implements AutoCloseable {
               "addresses",
               block,
               "an IPv4 subnet with a prefix length of 16, such as 10.164.0.0/16")
+          .that(
+              containers == null || (network && block == null && Times.isReal(time)),
+              "containers",
+              true,
+              "a swarm on real time with the default network; remove network(false), addresses or"
+                  + " the virtual time")
           .orThrow();
+      List<RuntimeFactory> added = new ArrayList<>(addedRuntimes);
+      if (containers != null) {
+        added.add(ContainerRuntimes.provider().runtimes(time, containers));
+      }
       SwarmOptionsBuilder options =
           SwarmOptions.named(name, time)
               .nodes(nodes)
@@ -1214,7 +1273,7 @@ public final class Swarm implements AutoCloseable {
               .runtimeOf(runtimeOf)
               .addedRuntimes(
                   programs.addedTo(
-                      addedRuntimes,
+                      added,
                       runtime != null || !runtimeOf.isEmpty(),
                       images.build(),
                       dataDirectory))

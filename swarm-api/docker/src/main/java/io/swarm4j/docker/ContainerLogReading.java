@@ -66,6 +66,11 @@ final class ContainerLogReading implements AutoCloseable {
      * the container no longer exists.
      */
     CompletionStage<Boolean> runs();
+
+    /** Returns the time from which the lines belong to a later task in the same container. */
+    default Instant until() {
+      return Instant.MAX;
+    }
   }
 
   ContainerLogReading(ContainerTools tools, Source source, LogOptions options, LogSink sink) {
@@ -159,7 +164,9 @@ final class ContainerLogReading implements AutoCloseable {
   }
 
   private boolean isWanted(Line line) {
-    return !isClosed() && (options.since() == null || !line.at().isBefore(options.since()));
+    return !isClosed()
+        && line.at().isBefore(source.until())
+        && (options.since() == null || !line.at().isBefore(options.since()));
   }
 
   private void deliver(Line line) {

@@ -292,8 +292,19 @@ public final class DockerRuntime implements Runtime {
 
   @Override
   public Container create(TaskContext task) {
+    admit(admission, task);
+    if (GuestServices.isGuest(task.service())) {
+      return host(new StandaloneContainer(task, this));
+    }
+    DockerContainer container = new DockerContainer(task, tools, registry);
+    containers.add(container);
+    return container;
+  }
+
+  /** Throws if the policy objects to the privileges of a task. */
+  static void admit(AdmissionPolicy policy, TaskContext task) {
     Check check = Check.of("task.container");
-    for (String objection : admission.objections(task)) {
+    for (String objection : policy.objections(task)) {
       check.that(
           false,
           Fault.Code.UNSUPPORTED,
@@ -302,12 +313,6 @@ public final class DockerRuntime implements Runtime {
           "only privileges that the node's admission policy allows; " + objection);
     }
     check.orThrow();
-    if (GuestServices.isGuest(task.service())) {
-      return host(new StandaloneContainer(task, this));
-    }
-    DockerContainer container = new DockerContainer(task, tools, registry);
-    containers.add(container);
-    return container;
   }
 
   private StandaloneContainer host(StandaloneContainer guest) {

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The address at which a Docker Engine serves its API.
  *
- * @param uri the address, in the form {@code unix:///path/of/socket} or {@code tcp://host:port}
+ * @param uri the address, in the form {@code unix:///path/of/socket} or {@code tcp://host:port}. On
+ *     Windows, it may also be {@code npipe:////./pipe/name}
  * @param certificates the directory that contains {@code ca.pem}, {@code cert.pem} and {@code
  *     key.pem} for mutual TLS, or null to connect without TLS
  */
@@ -22,7 +23,7 @@ public record EngineAddress(URI uri, @Nullable Path certificates) {
   public EngineAddress {
     Check.of("EngineAddress")
         .that(
-            isUnix(uri) || ("tcp".equals(uri.getScheme()) && uri.getPort() > 0),
+            isUnix(uri) || isPipe(uri) || ("tcp".equals(uri.getScheme()) && uri.getPort() > 0),
             "uri",
             uri,
             "unix:///path/of/socket or tcp://host:port")
@@ -56,6 +57,15 @@ public record EngineAddress(URI uri, @Nullable Path certificates) {
    */
   boolean isLocal() {
     return isUnix(uri);
+  }
+
+  /** Returns whether the address is a named pipe of Windows, as Docker Desktop provides it. */
+  boolean isPipe() {
+    return isPipe(uri);
+  }
+
+  private static boolean isPipe(URI uri) {
+    return "npipe".equals(uri.getScheme()) && uri.getPath() != null && !uri.getPath().isEmpty();
   }
 
   private static boolean isUnix(URI uri) {

@@ -25,8 +25,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -222,6 +224,49 @@ final class EngineConnection implements AutoCloseable {
             .putHeader("Content-Type", "application/json")
             .bodyBytes(body.toString().getBytes(UTF_8)),
         path);
+  }
+
+  /**
+   * Unpacks a tar archive into a folder of a container. The files keep the owners that the archive
+   * names, which Podman does not do for docker-java's request.
+   */
+  void putArchive(String container, String folder, byte[] archive) {
+    Answer answer =
+        ask(
+            Request.builder()
+                .method(Request.Method.PUT)
+                .putHeader("Content-Type", "application/x-tar")
+                .bodyBytes(archive),
+            archivePath(container, folder) + "&copyUIDGID=false");
+    if (answer.status() != 200) {
+      throw new DockerException(answer.json().toString(), answer.status());
+    }
+  }
+
+  /** Returns whether a path of a container is a folder, or an empty result if it does not exist. */
+  Optional<Boolean> isFolder(String container, String path) throws IOException {
+    // docker-java cannot send HEAD. Closing the response cancels the transfer of the content.
+    try (Response response =
+        http.execute(
+            Request.builder()
+                .method(Request.Method.GET)
+                .path(archivePath(container, path))
+                .build())) {
+      String stat = response.getHeader("X-Docker-Container-Path-Stat");
+      // The highest of the 32 bits of the mode marks a folder.
+      return stat == null || response.getStatusCode() != 200
+          ? Optional.empty()
+          : Optional.of(
+              JSON.readTree(
+                          Base64.getMimeDecoder().decode(stat.replace('-', '+').replace('_', '/')))
+                      .path("mode")
+                      .asInt()
+                  < 0);
+    }
+  }
+
+  private static String archivePath(String container, String path) {
+    return "/containers/" + container + "/archive?path=" + URLEncoder.encode(path, UTF_8);
   }
 
   private Answer ask(Request.Builder request, String path) {

@@ -7,6 +7,7 @@ import com.github.dockerjava.api.model.AuthConfig;
 import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.internal.StaleImages;
@@ -101,6 +102,23 @@ final class EngineImages {
     } finally {
       preparing.readLock().unlock();
     }
+  }
+
+  /**
+   * Pulls an image for the node's operator, without recording the pull.
+   *
+   * @param platform the platform to pull the image for, or an empty string for that of the engine
+   * @param login the credentials to try before those of the node, or null
+   * @throws TaskFailure if the pull fails
+   */
+  void pull(String image, String platform, @Nullable Payload login, Consumer<Reason> progress)
+      throws InterruptedException {
+    new Download(image, platform, progress, cancel -> {}).run(logins.of(image, login, true));
+  }
+
+  /** Returns the node's credentials for the registry of an image. */
+  List<AuthConfig> loginsOfNode(String image) {
+    return logins.of(image, null, true);
   }
 
   private InspectImageResponse obtain(
@@ -221,7 +239,7 @@ final class EngineImages {
     }
     PulledImages.Pull pull =
         pulled.begin(image, task.scope(), !tried.isEmpty(), former, time.now());
-    Download download = new Download(image, progress, cancel);
+    Download download = new Download(image, "", progress, cancel);
     try {
       pulled.listed(pull, store.images().orElse(null));
       Optional<String> id;
@@ -330,6 +348,7 @@ final class EngineImages {
   /** The requests to the engine for one pull. */
   private final class Download {
     private final String image;
+    private final String platform;
     private final Consumer<Reason> progress;
     private final Consumer<AutoCloseable> cancel;
     private volatile boolean cancelled;
@@ -337,7 +356,9 @@ final class EngineImages {
     /** Whether any request has ended in another way than by the engine's immediate refusal. */
     private boolean mayHaveStored;
 
-    Download(String image, Consumer<Reason> progress, Consumer<AutoCloseable> cancel) {
+    Download(
+        String image, String platform, Consumer<Reason> progress, Consumer<AutoCloseable> cancel) {
+      this.platform = platform;
       this.image = image;
       this.progress = progress;
       this.cancel = cancel;
@@ -372,7 +393,7 @@ final class EngineImages {
       boolean refused = false;
       try {
         Optional<Duration> exceeded;
-        try (PullProgress running = command(image, login).exec(pull)) {
+        try (PullProgress running = command(image, platform, login).exec(pull)) {
           cancel.accept(
               () -> {
                 cancelled = true;
@@ -417,7 +438,7 @@ final class EngineImages {
         new TimeoutException(detail));
   }
 
-  private PullImageCmd command(String image, @Nullable AuthConfig login) {
+  private PullImageCmd command(String image, String platform, @Nullable AuthConfig login) {
     int digest = image.indexOf('@');
     int tag = image.indexOf(':', image.lastIndexOf('/') + 1);
     String name = digest > 0 ? image.substring(0, digest) : image;
@@ -430,6 +451,9 @@ final class EngineImages {
       command.withTag(name.substring(tag + 1));
     } else {
       command = engine.pull(name).withTag("latest");
+    }
+    if (!platform.isEmpty()) {
+      command.withPlatform(platform);
     }
     return login == null ? command : command.withAuthConfig(login);
   }

@@ -92,6 +92,11 @@ final class HijackedStream implements AutoCloseable {
     }
   }
 
+  /** Returns the stream to the container's standard input. */
+  OutputStream input() {
+    return connection.out();
+  }
+
   /**
    * Copies the input to the engine and then signals the end of the input. Copying stops silently if
    * the connection is closed first.

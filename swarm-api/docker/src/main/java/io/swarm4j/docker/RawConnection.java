@@ -1,5 +1,6 @@
 package io.swarm4j.docker;
 
+import com.github.dockerjava.transport.NamedPipeSocket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -40,6 +41,11 @@ interface RawConnection extends AutoCloseable {
         throw failure;
       }
     }
+    if (address.isPipe()) {
+      Socket pipe = new NamedPipeSocket(address.uri().getPath());
+      pipe.connect(null);
+      return new OverSocket(pipe);
+    }
     return new OverSocket(socket(address));
   }
 
@@ -47,7 +53,10 @@ interface RawConnection extends AutoCloseable {
     String host = address.uri().getHost();
     int port = address.uri().getPort();
     SSLContext tls = address.tls();
-    return tls == null ? new Socket(host, port) : tls.getSocketFactory().createSocket(host, port);
+    Socket socket =
+        tls == null ? new Socket(host, port) : tls.getSocketFactory().createSocket(host, port);
+    socket.setTcpNoDelay(true);
+    return socket;
   }
 
   /** A connection over a TCP or TLS socket. */

@@ -31,8 +31,7 @@ public final class InstalledPrograms {
 
   private static final Map<String, String> DIFFERENCES = new ConcurrentHashMap<>();
   private static final String REMEDY =
-      ". If that is the cause, run the image as a container, with Testcontainers and"
-          + " SwarmSetup.externalServers() or with swarm-docker";
+      ". If that is the cause, run the image as a container, with @SwarmTest(containers = ALWAYS)";
 
   private InstalledPrograms() {}
 

@@ -10,6 +10,7 @@ import io.swarm4j.event.AuditTrail;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.network.dataplane.LoopbackLease;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.stream.AccessPolicy;
 import io.swarm4j.time.Time;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The options of a swarm, as set on its builder. */
@@ -73,6 +75,22 @@ public record SwarmOptions(
         .filter(node -> node.role() == NodeRole.MANAGER)
         .map(NodeOptions::name)
         .toList();
+  }
+
+  /** Returns the factory that runs containers for all nodes, if the builder has asked for it. */
+  public Optional<ContainerRuntimes> containers() {
+    return addedRuntimes.stream()
+        .filter(ContainerRuntimes.class::isInstance)
+        .map(ContainerRuntimes.class::cast)
+        .findFirst();
+  }
+
+  /**
+   * Returns whether each task can have its own loopback address. With containers, all tasks share
+   * 127.0.0.1, so that the ports of a container need neither privileges nor a free number.
+   */
+  public boolean leasesAddresses() {
+    return LoopbackLease.isSupported() && containers().isEmpty();
   }
 
   /** Returns the factory for a node's runtime, or null if the node runs its tasks in this JVM. */

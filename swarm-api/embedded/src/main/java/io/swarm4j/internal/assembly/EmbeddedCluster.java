@@ -15,6 +15,7 @@ import io.swarm4j.assembly.internal.ManagerRoster;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.ProgramImages;
@@ -176,7 +177,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
             && options.block() == null
             && EmbeddedNetwork.ofFirstNodes(options).isEmpty();
     @Nullable LoopbackHome home =
-        onLoopback && LoopbackLease.isSupported()
+        onLoopback && options.leasesAddresses()
             ? resources.own(new LoopbackHome(options.time()))
             : null;
     for (int i = 0; i < logs.size(); i++) {
@@ -210,9 +211,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       addresses = home.plan();
     } else if (onLoopback) {
       addresses = AddressPlan.sharingOne(host.join(submit(NetworkLookup::ingress)));
-      LOG.info(
-          "swarm={} 127.0.0.1 is the only loopback address here: all nodes and tasks share it",
-          options.name());
+      if (!LoopbackLease.isSupported()) {
+        LOG.info(
+            "swarm={} 127.0.0.1 is the only loopback address here: all nodes and tasks share it",
+            options.name());
+      }
     } else {
       addresses = AddressPlan.none();
     }
@@ -226,6 +229,13 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     BackendRelays relays =
         faults != null && addresses.isLeased() ? faults.relay(addresses.ports()) : null;
     resources.own(network).start(addresses, members::followedView, members.followedFeed(), relays);
+    options
+        .containers()
+        .ifPresent(
+            containers ->
+                resources
+                    .own(containers)
+                    .begin(this::known, faults == null ? null : faults.packets()));
     // If the application declares singletons, shards or jobs in code, start the agents only after
     // all nodes are registered. The leader then waits until every node has reported before it
     // places the declared tasks. Otherwise all of these tasks would run on the first node.
@@ -236,6 +246,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
     held.forEach(Agent::start);
     awaitNodes();
+    options.containers().ifPresent(ContainerRuntimes::prepareImages);
   }
 
   /**
@@ -573,6 +584,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         host.chain()::close,
         host.watches()::close,
         () -> Closeables.quietly(faults == null ? null : faults::prepareToClose),
+        () -> options.containers().ifPresent(ContainerRuntimes::prepareToClose),
         this::storeUsage,
         // Deletes the marker file whose presence at the next start would indicate a crash. This
         // must happen while the managers still hold the lock on the data directory.

@@ -13,7 +13,6 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.dataplane.AddressPlan;
-import io.swarm4j.network.dataplane.LoopbackLease;
 import io.swarm4j.network.dataplane.Neighbours;
 import io.swarm4j.network.dataplane.ServedNames;
 import io.swarm4j.network.dataplane.SharedNames;
@@ -67,7 +66,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     this.nodeNetworks = new NodeNetworks(loop, views, Duration.ZERO);
     this.plane = new MachinePlane(name, options.time(), options.localhost(), Neighbours.NONE);
     this.surroundings = NodeNetworks.surroundingsOf(ofFirstNodes(options));
-    boolean shared = options.network() && options.block() == null && !LoopbackLease.isSupported();
+    boolean shared = options.network() && options.block() == null && !options.leasesAddresses();
     this.dynamicPorts = shared ? DynamicPortLease.take() : DynamicPortLease.NONE;
   }
 

@@ -1,0 +1,515 @@
+package io.swarm4j.docker;
+
+import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.model.WaitResponse;
+import io.swarm4j.agent.Container.Exit;
+import io.swarm4j.agent.Container.ProbeResult;
+import io.swarm4j.agent.ExecSpec;
+import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.agent.Interaction;
+import io.swarm4j.agent.LogOptions;
+import io.swarm4j.agent.LogSink;
+import io.swarm4j.agent.NetProbe;
+import io.swarm4j.agent.ProcessTable;
+import io.swarm4j.agent.SteppedContainer;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.LastUsage;
+import io.swarm4j.agent.internal.Relays;
+import io.swarm4j.agent.internal.TaskConnection;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.HealthCheck;
+import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.Usage;
+import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.time.internal.Callbacks;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one task in the {@link Pod} of its slot. Unlike a {@link DockerContainer}, it may restart
+ * the container of an earlier task, and it does not outlast an outage of the engine.
+ *
+ * <p>{@link SteppedContainer} orders the lifecycle steps on the runtime's loop. Each step calls the
+ * engine on a worker thread, and one such thread waits for the container's exit.
+ */
+final class PodTask extends SteppedContainer {
+  private static final Logger LOG = LoggerFactory.getLogger(PodTask.class);
+  private static final int KILLED = 137;
+
+  /** The grace period when the swarm closes, for a spec that sets none. */
+  private static final Duration CLOSING_GRACE = Duration.ofSeconds(2);
+
+  /** How long a task without a health check may take to open a published port. */
+  private static final Duration PORT_TIMEOUT = Duration.ofSeconds(60);
+
+  private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration START_INTERVAL = Duration.ofMillis(500);
+
+  private final TaskContext context;
+  private final PodRuntimes.Parts parts;
+  private final ContainerTools tools;
+  private final Consumer<PodTask> removed;
+  private final CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> erased = new CompletableFuture<>();
+  private final CountDownLatch released = new CountDownLatch(1);
+  private final LastUsage lastUsage = new LastUsage();
+  private volatile @Nullable InspectImageResponse image;
+  private volatile @Nullable Pod pod;
+  private volatile @Nullable PodPorts ports;
+  private volatile boolean awaitsPorts = true;
+  private volatile boolean erasesDisk;
+  private boolean paused;
+
+  // The part of the container's log that belongs to this task, by the engine's clock.
+  private volatile @Nullable Instant logFrom;
+  private volatile Instant logUntil = Instant.MAX;
+
+  /**
+   * Creates the object for a task that has no pod yet.
+   *
+   * @param removed is called when the task has been removed
+   */
+  PodTask(TaskContext context, PodRuntimes.Parts parts, Consumer<PodTask> removed) {
+    super(context.task().id(), context.name(), parts.tools().loop());
+    this.context = context;
+    this.parts = parts;
+    this.tools = parts.tools();
+    this.removed = removed;
+    Callbacks.whenComplete(exit(), (exit, failure) -> hasRun.complete(false));
+  }
+
+  TaskContext context() {
+    return context;
+  }
+
+  private ContainerSpec spec() {
+    return context.service().task().container();
+  }
+
+  private String id() {
+    return Objects.requireNonNull(pod, "the task has no container yet").container();
+  }
+
+  // --- Lifecycle steps ---
+
+  @Override
+  protected CompletionStage<Void> doPrepare() {
+    return tools
+        .work()
+        .<Void>call(
+            () -> {
+              image =
+                  context.scope() == null
+                      ? parts.images().of(context.service())
+                      : tools.images().ensure(context, progress -> {}, cancel -> {});
+              if (parts.pods().isFirstOfSlot(context)) {
+                claim();
+              }
+              return null;
+            });
+  }
+
+  private Pod claim() throws IOException, InterruptedException {
+    Pod claimed = pod;
+    if (claimed == null) {
+      try {
+        claimed = parts.pods().claim(this, Objects.requireNonNull(image));
+      } catch (RuntimeException failure) {
+        throw EngineFailures.startFailed(failure);
+      }
+      pod = claimed;
+      Callbacks.whenComplete(exit(), (exit, failure) -> afterExit());
+    }
+    return claimed;
+  }
+
+  /** Divides the log between this task and the task whose container it restarts. */
+  void succeed(@Nullable PodTask predecessor) {
+    Instant now = new ImageStore(tools.engine()).clock().orElse(null);
+    if (predecessor != null && now != null) {
+      predecessor.logUntil = now;
+      logFrom = now;
+    }
+  }
+
+  @Override
+  protected CompletionStage<ContainerStatus> doStart() {
+    return tools.work().call(this::startNow);
+  }
+
+  private ContainerStatus startNow() throws IOException, InterruptedException {
+    Pod own = claim();
+    parts.fronts().refresh();
+    parts.pods().connect(context, own);
+    if (context.names() instanceof Relays relays) {
+      relays.hasDisk(task(), erase -> erasesDisk = erase);
+    }
+    Pod.Namespace namespace = own.namespace();
+    if (namespace != null) {
+      PodPorts followed = new PodPorts(context, namespace.bridge(), tools);
+      ports = followed;
+      followed.begin();
+    }
+    try {
+      tools.onEngine().start(own.container());
+    } catch (RuntimeException failure) {
+      throw tools.ends().startFailed(failure, image);
+    }
+    hasRun.complete(true);
+    tools.work().execute(() -> awaitExit(own));
+    if (namespace != null) {
+      // A container whose helper has gone has no network, so it is replaced.
+      Callbacks.thenAccept(namespace.helper().ended(), why -> forceToEnd());
+    }
+    loop().schedule(PORT_TIMEOUT, () -> awaitsPorts = false);
+    return new ContainerStatus(own.container(), 0, null, List.copyOf(declaredPorts()), null);
+  }
+
+  private Set<Integer> declaredPorts() {
+    Set<Integer> declared = new TreeSet<>(spec().exposedPorts());
+    declared.addAll(publishedPorts());
+    return declared;
+  }
+
+  private List<Integer> publishedPorts() {
+    return context.service().endpoint().ports().stream()
+        .filter(port -> port.protocol() == PortSpec.Protocol.TCP)
+        .map(PortSpec::target)
+        .distinct()
+        .toList();
+  }
+
+  private void awaitExit(Pod own) {
+    Exit exit;
+    try (EngineStream<WaitResponse> waiting =
+        new EngineStream<>() {
+          @Override
+          public void onNext(WaitResponse ignored) {}
+        }) {
+      tools.engine().streams().waitContainerCmd(own.container()).exec(waiting).await();
+      exit = tools.ends().of(tools.onEngine().inspect(own.container()), image);
+    } catch (InterruptedException | RuntimeException lost) {
+      exit = new Exit(KILLED, false, "the container is lost: " + EngineFailures.text(lost));
+    }
+    if (erasesDisk) {
+      try {
+        parts.pods().erase(own);
+      } catch (IOException | RuntimeException failure) {
+        erased.completeExceptionally(
+            EngineFailures.startFailed(
+                "task "
+                    + context.name()
+                    + " was killed, but its volumes could not be erased: "
+                    + EngineFailures.text(failure)));
+      }
+    }
+    erased.complete(null);
+    release();
+    hasEnded(exit);
+  }
+
+  private void release() {
+    Closeables.quietly(ports);
+    Objects.requireNonNull(pod).release(this);
+    released.countDown();
+  }
+
+  private void afterExit() {
+    release();
+    inBackground(() -> parts.pods().retireIfSpent(Objects.requireNonNull(pod)));
+  }
+
+  /** Kills the task, and blocks until it has released its pod. */
+  void evict() throws InterruptedException {
+    LOG.info(
+        "task={} is killed, because its successor uses the same data or address", context.name());
+    stop(Duration.ZERO);
+    if (!released.await(tools.engine().answerLimit().toMillis(), TimeUnit.MILLISECONDS)) {
+      throw EngineFailures.startFailed(
+          "the former task of " + context.name() + " uses the same data, and cannot be killed");
+    }
+  }
+
+  @Override
+  protected void askToEnd() {
+    Object ofImage =
+        image != null && image.getRawValues().get("Config") instanceof Map<?, ?> config
+            ? config.get("StopSignal")
+            : null;
+    String otherwise = ofImage instanceof String name && !name.isEmpty() ? name : "SIGTERM";
+    inBackground(() -> send(Objects.requireNonNullElse(spec().stopSignal(), otherwise)));
+    if (parts.pods().isClosing() && spec().stopGracePeriod() == null) {
+      loop().schedule(CLOSING_GRACE, this::forceToEnd);
+    }
+  }
+
+  @Override
+  protected void forceToEnd() {
+    inBackground(() -> send("SIGKILL"));
+  }
+
+  private void inBackground(Runnable step) {
+    Callbacks.whenComplete(
+        tools
+            .work()
+            .call(
+                () -> {
+                  step.run();
+                  return true;
+                }),
+        (done, failure) -> {
+          if (failure != null) {
+            LOG.debug("a call to the engine for task={} has failed", context.name(), failure);
+          }
+        });
+  }
+
+  /**
+   * Sends a signal. STOP and CONT pause and resume all processes of the container, which a signal
+   * to its first process would not.
+   */
+  private synchronized void send(String signal) {
+    if (released.getCount() == 0) {
+      return; // The container has exited, and may already run the next task.
+    }
+    if (signal.equals("SIGSTOP")) {
+      if (!paused) {
+        tools.engine().calls().pauseContainerCmd(id()).exec();
+        paused = true;
+      }
+      return;
+    }
+    boolean resumes = paused && signal.equals("SIGCONT");
+    // Docker kills a paused container without letting it run again, but Podman refuses to.
+    if (resumes || (paused && (!signal.equals("SIGKILL") || tools.engine().isPodman()))) {
+      tools.engine().calls().unpauseContainerCmd(id()).exec();
+      paused = false;
+    }
+    if (!resumes) {
+      tools.onEngine().kill(id(), signal);
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> signal(String name) {
+    CompletionStage<Void> sent =
+        whileRunning(
+            () -> {
+              send("SIG" + name);
+              return null;
+            });
+    // The loss of a disk is in force, or fails, when the volumes have been erased.
+    return erasesDisk && name.equals("KILL") ? sent.thenCompose(done -> erased) : sent;
+  }
+
+  private <T extends @Nullable Object> CompletionStage<T> whileRunning(Callable<T> call) {
+    return isRunning() ? tools.work().call(call) : CompletableFuture.failedFuture(notRunning());
+  }
+
+  private TaskFailure notRunning() {
+    return EngineFailures.startFailed("task " + context.name() + " is not running");
+  }
+
+  @Override
+  protected CompletionStage<Void> doRemove() {
+    return tools
+        .work()
+        .<Void>call(
+            () -> {
+              Pod own = pod;
+              if (own != null) {
+                own.forget(this);
+                parts.pods().removeIfUnneeded(own);
+              }
+              removed.accept(this);
+              return null;
+            });
+  }
+
+  // --- Health and ports ---
+
+  @Override
+  public Optional<HealthCheck> imageHealth() {
+    InspectImageResponse found = image;
+    return found == null || found.getConfig() == null
+        ? Optional.empty()
+        : DockerHealthChecks.ofImage(found.getConfig().getHealthcheck()).map(this::checkedEarly);
+  }
+
+  /**
+   * Checks often during the first interval, as the compose reader arranges for a file's own check.
+   */
+  private HealthCheck checkedEarly(HealthCheck check) {
+    if (!ComposeProject.includes(context.service()) || check.startInterval() != null) {
+      return check;
+    }
+    return check
+        .withStartInterval(START_INTERVAL)
+        .withStartPeriod(
+            Objects.requireNonNullElse(
+                check.startPeriod(),
+                Objects.requireNonNullElse(check.interval(), DEFAULT_INTERVAL)));
+  }
+
+  @Override
+  public CompletionStage<ProbeResult> probe(Probe probe, Duration timeout) {
+    if (!isRunning()) {
+      return CompletableFuture.completedFuture(
+          new ProbeResult(false, -1, "the task is not running"));
+    }
+    return tools
+        .work()
+        .callWithin(timeout, () -> run(probe, timeout), () -> ProbeResult.late(timeout))
+        .exceptionally(failure -> new ProbeResult(false, 1, EngineFailures.text(failure)));
+  }
+
+  private ProbeResult run(Probe probe, Duration timeout) throws Exception {
+    PodPorts known = ports;
+    ProbeResult result;
+    if (known != null && probe instanceof Probe.Tcp tcp) {
+      boolean open = known.scan().toCompletableFuture().get().contains(tcp.port());
+      return new ProbeResult(
+          open, open ? 0 : 1, open ? "" : "nothing listens on port " + tcp.port());
+    } else if (known != null && probe instanceof Probe.Http http) {
+      InetSocketAddress local = known.reach(http.port());
+      result = NetProbe.http(local.getAddress(), local.getPort(), http.path(), timeout);
+    } else {
+      result = new ContainerProbes(tools, context, this::id, () -> null).run(probe, timeout);
+    }
+    if (known != null && result.healthy()) {
+      known.scan().toCompletableFuture().get(); // A healthy task must be reachable at once.
+    }
+    return result;
+  }
+
+  /**
+   * Returns the ports to wait for. Compose waits for none, so a health check takes precedence, and
+   * a port that stays closed delays the task only for a limited time.
+   */
+  @Override
+  public List<Integer> awaitedPorts() {
+    if (ports == null) {
+      return List.of();
+    } else if (!ComposeProject.includes(context.service())) {
+      return List.copyOf(declaredPorts());
+    }
+    HealthCheck check = spec().health() != null ? spec().health() : imageHealth().orElse(null);
+    boolean checked = check != null && DockerHealthChecks.isForEngine(check);
+    return awaitsPorts && !checked ? publishedPorts() : List.of();
+  }
+
+  @Override
+  public void onPort(Consumer<Integer> listener) {
+    PodPorts known = ports;
+    if (known != null) {
+      known.onPort(listener);
+    }
+  }
+
+  @Override
+  public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
+    return whileRunning(
+        () -> {
+          PodPorts known = ports;
+          if (known == null || !known.scan().toCompletableFuture().get().contains(port)) {
+            throw new ConnectException("Connection refused");
+          }
+          return TaskConnection.open(null, known.reach(port), streams, tools.work());
+        });
+  }
+
+  // --- Logs, commands and usage ---
+
+  @Override
+  public AutoCloseable logs(LogOptions options, LogSink sink) {
+    LateReading reading = new LateReading();
+    Callbacks.thenAccept(
+        hasRun,
+        started -> {
+          if (started) {
+            reading.begin(new ContainerLogReading(tools, new OwnLog(), ownPart(options), sink));
+          } else {
+            sink.end();
+          }
+        });
+    return reading;
+  }
+
+  private LogOptions ownPart(LogOptions wanted) {
+    // With a start time, the reader selects the last lines itself, and so applies the end time
+    // first.
+    Instant since =
+        Stream.of(wanted.since(), logFrom, logUntil.equals(Instant.MAX) ? null : Instant.EPOCH)
+            .filter(Objects::nonNull)
+            .max(Comparator.naturalOrder())
+            .orElse(null);
+    boolean follow = wanted.follow() && released.getCount() > 0;
+    return new LogOptions(follow, wanted.tail(), since, wanted.stdout(), wanted.stderr());
+  }
+
+  private final class OwnLog implements ContainerLogReading.Source {
+    @Override
+    public String id() {
+      return PodTask.this.id();
+    }
+
+    @Override
+    public CompletionStage<Boolean> runs() {
+      return CompletableFuture.completedFuture(released.getCount() > 0);
+    }
+
+    @Override
+    public Instant until() {
+      return logUntil;
+    }
+  }
+
+  @Override
+  public Interaction exec(ExecSpec command, ExecStreams streams) {
+    return isRunning()
+        ? EngineCommand.start(tools.engine(), tools.work(), id(), command, streams)
+        : Interaction.failed(notRunning());
+  }
+
+  @Override
+  public CompletionStage<ProcessTable> processes(List<String> options) {
+    return whileRunning(() -> tools.onEngine().processes(id(), options));
+  }
+
+  @Override
+  public CompletionStage<Usage> usage() {
+    return isRunning()
+        ? tools
+            .work()
+            .call(
+                () ->
+                    lastUsage.note(
+                        new ContainerMeter(Path.of("/"), id(), 0, false).read(tools.engine())))
+        : CompletableFuture.completedFuture(lastUsage.ofEnded());
+  }
+}
