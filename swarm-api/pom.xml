@@ -72,6 +72,12 @@
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-embedded</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
       <artifactId>swarm-docker</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
@@ -266,6 +272,7 @@
                   <exclude>io.swarm4j.junit.SwarmTest#properties()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#shared()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest#awaitCompleted()</exclude>
+                  <exclude>io.swarm4j.junit.SwarmTest#containers()</exclude>
                   <exclude>io.swarm4j.junit.SwarmTest$Image#standIn()</exclude>
                 </excludes>
                 <ignoreMissingClasses>true</ignoreMissingClasses>

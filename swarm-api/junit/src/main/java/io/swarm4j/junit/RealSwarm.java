@@ -2,6 +2,8 @@ package io.swarm4j.junit;
 
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
+import io.swarm4j.compose.Stack;
+import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.SwarmException;
@@ -111,14 +113,20 @@ final class RealSwarm implements AutoCloseable {
                     || users.anyMatch(
                         user -> List.of(user.getParameterTypes()).contains(Faults.class)));
     SwarmSetup setup = SwarmRun.setup(test);
+    boolean containers = usesContainers(test, context);
     Optional<StackFile> stack =
-        StackFile.of(test, context.getRequiredTestClass())
+        StackFile.of(test, context.getRequiredTestClass(), containers)
             .map(file -> ExternalServers.apply(file, setup, builder));
     boolean onLocalhost =
         stack.isPresent()
             && (stack.get().isProject() || test.freePorts() || test.properties().length > 0);
     TestPrograms.of(test, stack).forEach(builder::image);
-    stack.ifPresent(file -> builder.standIns(file.stack()).publishOnLocalhost(onLocalhost));
+    if (containers) {
+      builder.containers(stack.stream().map(StackFile::stack).toArray(Stack[]::new));
+    } else {
+      stack.ifPresent(file -> builder.standIns(file.stack()));
+    }
+    builder.publishOnLocalhost(onLocalhost);
     setup.inJvm(builder);
     RealSwarm started;
     try (LocalPorts local = new LocalPorts(test)) {
@@ -147,6 +155,24 @@ final class RealSwarm implements AutoCloseable {
       }
       throw failure;
     }
+  }
+
+  /** Checks whether a test asks for a real swarm instead of a simulated one. */
+  static boolean isWanted(SwarmTest test) {
+    return test.kind() == SwarmTest.Kind.IN_JVM || test.containers() != SwarmTest.Containers.NEVER;
+  }
+
+  private static boolean usesContainers(SwarmTest test, ExtensionContext context) {
+    if (test.containers() != SwarmTest.Containers.IF_AVAILABLE) {
+      return test.containers() == SwarmTest.Containers.ALWAYS;
+    }
+    Optional<String> obstacle = ContainerRuntimes.obstacle();
+    // The choice is printed, because many test suites have no logger.
+    System.err.println(
+        "swarm4j: "
+            + context.getRequiredTestClass().getSimpleName()
+            + obstacle.map(why -> " uses stand-ins, because " + why).orElse(" uses containers"));
+    return obstacle.isEmpty();
   }
 
   Swarm swarm() {
@@ -185,7 +211,7 @@ final class RealSwarm implements AutoCloseable {
                 + " of "
                 + service.name()
                 + "; leave the service out with @SwarmTest(services or excludedServices), name a"
-                + " program or a stand-in with @Image, or map it to a container with SwarmSetup.externalServers()");
+                + " program or a stand-in with @Image, map it to a container with SwarmSetup.externalServers(), or set containers = ALWAYS");
       }
     }
     return warnings;

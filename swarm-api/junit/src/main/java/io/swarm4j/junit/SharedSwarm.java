@@ -27,7 +27,7 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
   private volatile boolean used;
 
   SharedSwarm(SwarmTest test, ExtensionContext context) {
-    if (test.kind() != SwarmTest.Kind.IN_JVM) {
+    if (!RealSwarm.isWanted(test)) {
       throw new ExtensionConfigurationException(
           "@SwarmTest on the class "
               + context.getRequiredTestClass().getSimpleName()

@@ -35,7 +35,7 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
 
   @Override
   SimulatedSwarm start(ExtensionContext context) {
-    Optional<StackFile> stack = StackFile.of(test(), context.getRequiredTestClass());
+    Optional<StackFile> stack = StackFile.of(test(), context.getRequiredTestClass(), false);
     SimulatedSwarm.Builder builder =
         SimulatedSwarm.builder().managers(test().managers()).workers(test().workers()).seed(seed);
     setup(test()).simulated(builder);

@@ -45,8 +45,12 @@ record StackFile(
    */
   private static final Set<String> GENERIC = Set.of("compose", "docker-compose");
 
-  /** Reads the compose file that a test names, or returns empty if the test names none. */
-  static Optional<StackFile> of(SwarmTest test, Class<?> testClass) {
+  /**
+   * Reads the compose file that a test names, or returns empty if the test names none.
+   *
+   * @param containers whether the services will run as containers
+   */
+  static Optional<StackFile> of(SwarmTest test, Class<?> testClass, boolean containers) {
     if (test.stack().isEmpty()) {
       if (test.freePorts()
           || Stream.of(
@@ -78,13 +82,17 @@ record StackFile(
     ComposeOptions options =
         ComposeOptions.builder(name(files.get(0)))
             .environment(variables)
-            .meaning(ComposeOptions.Meaning.DETECTED)
+            .meaning(
+                test.containers() == SwarmTest.Containers.NEVER
+                    ? ComposeOptions.Meaning.DETECTED
+                    : ComposeOptions.Meaning.COMPOSE)
+            .containers(containers)
             .profiles(List.of(test.profiles()))
             .services(List.of(test.services()))
             .excludedServices(List.of(test.excludedServices()))
             .strict(test.strict())
             .build();
-    Stack stack = forTest(ComposeFile.read(files, options), test.kind());
+    Stack stack = forTest(ComposeFile.read(files, options), RealSwarm.isWanted(test));
     return Optional.of(
         new StackFile(
             files,
@@ -155,7 +163,7 @@ record StackFile(
    * Error messages about such a service show the values of its spec that are normally hidden,
    * except for secrets.
    */
-  private static Stack forTest(Stack stack, SwarmTest.Kind kind) {
+  private static Stack forTest(Stack stack, boolean real) {
     List<ServiceSpec> services = new ArrayList<>(stack.services());
     services.replaceAll(
         service -> {
@@ -165,13 +173,13 @@ record StackFile(
           TaskSpec task = service.task();
           Map<String, String> labels = new HashMap<>(service.labels());
           labels.put(ComposeProject.LABEL, ComposeProject.RESTART_KILLED);
-          return kind == SwarmTest.Kind.IN_JVM
+          return real
               ? service.withLabels(labels)
               : service.withTask(
                   task.withRestart(
                       task.effectiveRestart().withCondition(RestartCondition.ON_FAILURE)));
         });
-    if (kind == SwarmTest.Kind.IN_JVM) {
+    if (real) {
       services.replaceAll(
           service -> {
             Map<String, String> labels = new HashMap<>(service.labels());

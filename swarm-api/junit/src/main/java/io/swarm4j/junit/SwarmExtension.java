@@ -1,6 +1,5 @@
 package io.swarm4j.junit;
 
-import io.swarm4j.junit.SwarmTest.Kind;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -53,11 +52,11 @@ public final class SwarmExtension
     if (test.shared()) {
       throw new ExtensionConfigurationException(
           "@SwarmTest(shared = true) is on a method; put it on the class, and use @Test here");
-    } else if (test.kind() != Kind.IN_JVM && (test.freePorts() || test.properties().length > 0)) {
+    } else if (!RealSwarm.isWanted(test) && (test.freePorts() || test.properties().length > 0)) {
       throw new ExtensionConfigurationException(
           "a simulated swarm opens no ports; set kind = IN_JVM, or remove freePorts and properties");
     }
-    if (test.kind() == Kind.IN_JVM) {
+    if (RealSwarm.isWanted(test)) {
       return Stream.of(new RealRun(test));
     }
     long first = seeds(context, test).findFirst().orElseThrow();

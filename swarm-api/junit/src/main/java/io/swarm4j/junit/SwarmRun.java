@@ -93,7 +93,7 @@ abstract class SwarmRun<T extends AutoCloseable>
     if (value == null) {
       throw new ExtensionConfigurationException(
           "a swarm test of kind "
-              + test.kind()
+              + (RealSwarm.isWanted(test) ? SwarmTest.Kind.IN_JVM : test.kind())
               + " has no parameter of type "
               + parameter.getParameter().getType().getSimpleName()
               + "; Faults is for kind = IN_JVM, FaultScript for kind = SIMULATED. The clock is an AdjustableTime for IN_JVM, and a VirtualTime otherwise");

@@ -41,12 +41,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * report is written to a directory under {@code target/swarm4j}, or under the directory that {@code
  * -Dswarm4j.reports} names.
  *
+ * <p>With {@link #containers} the swarm is real too, and runs the services of the {@link #stack} as
+ * containers.
+ *
  * <p>Tests can run in parallel, because their swarms share nothing.
  *
- * <p>On a class, this annotation requires {@code kind = IN_JVM} and starts one swarm for all tests
- * of the class. These tests are plain {@code @Test} methods and run one after another. After each
- * test its faults are ended, and the next test begins when the stack has converged again. Any other
- * changes that a test makes remain.
+ * <p>On a class, this annotation requires a real swarm and starts one swarm for all tests of the
+ * class. These tests are plain {@code @Test} methods and run one after another. After each test its
+ * faults are ended, and the next test begins when the stack has converged again. Any other changes
+ * that a test makes remain.
  *
  * <p>See {@code docs/testing.md}, {@code docs/faults.md} and {@code docs/simulation.md} in the
  * manual.
@@ -94,6 +97,24 @@ public @interface SwarmTest {
    * @return the kind of swarm
    */
   Kind kind() default Kind.SIMULATED;
+
+  /**
+   * Whether the services of the {@link #stack} run as containers, as with {@code docker compose
+   * up}. Services that have a program remain programs. Any value other than the default makes the
+   * swarm real, as {@code kind = IN_JVM} does.
+   *
+   * <pre>
+   * &#64;SwarmTest(stack = "compose.yml", containers = SwarmTest.Containers.ALWAYS)
+   * class ShopTest {}
+   * </pre>
+   *
+   * <p>Containers require a container engine and the artifact {@code swarm-docker}. See {@code
+   * docs/containers-in-tests.md} in the manual.
+   *
+   * @return when to use containers
+   * @since 0.6.0
+   */
+  Containers containers() default Containers.NEVER;
 
   /**
    * A class that customizes the swarm before it starts, for example with images or settings.
@@ -317,6 +338,23 @@ public @interface SwarmTest {
      * @return the ports
      */
     int[] ports() default {};
+  }
+
+  /**
+   * The choices of {@link SwarmTest#containers}.
+   *
+   * @since 0.6.0
+   */
+  enum Containers {
+    /** Images run as programs, as Java code or as {@linkplain io.swarm4j.StandIn stand-ins}. */
+    NEVER,
+    /**
+     * The test uses containers if a container engine answers, and otherwise stand-ins. It prints
+     * which of the two it uses.
+     */
+    IF_AVAILABLE,
+    /** The test uses containers, and fails if no container engine answers. */
+    ALWAYS
   }
 
   /** The kinds of swarm that a test can use. */
