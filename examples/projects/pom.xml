@@ -24,5 +24,6 @@
     <module>platform</module>
     <module>payments</module>
     <module>accounts</module>
+    <module>failover</module>
   </modules>
 </project>
