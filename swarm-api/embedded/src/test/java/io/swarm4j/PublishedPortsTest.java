@@ -71,6 +71,21 @@ class PublishedPortsTest {
   }
 
   @Test
+  void swarmsThatPublishOnLocalhostChooseDifferentPorts() {
+    try (Swarm first = Swarm.builder().publishOnLocalhost(true).start();
+        Swarm second = Swarm.builder().publishOnLocalhost(true).start()) {
+      assertThat(chosenPort(first)).isNotEqualTo(chosenPort(second));
+    }
+  }
+
+  private static int chosenPort(Swarm swarm) {
+    swarm.services().create(ServiceSpec.of("web", "web").withReplicas(0).withPort(0, PORT));
+    assertThat(swarm.await(view -> !view.services().get(0).endpoint().ports().isEmpty(), LONG))
+        .isTrue();
+    return swarm.services().get("web").endpoint().ports().get(0).published();
+  }
+
+  @Test
   @Feature({"H01", "H03", "H21"})
   void everyNodeAnswersOnAPublishedPortWithAnyOfTheTasks() throws IOException {
     run(published("web", "name").withReplicas(2));

@@ -46,13 +46,13 @@ import org.junit.jupiter.api.extension.Extension;
 class ComposeProjectTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /**
-   * Chooses a free port for the compose file's variable {@code SHOP_PORT} before the file is read.
-   */
+  /** Chooses free ports for the compose file's variables before the file is read. */
   static final class FreePort implements Extension {
     FreePort() {
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+          ServerSocket debug = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
         System.setProperty("SHOP_PORT", "" + socket.getLocalPort());
+        System.setProperty("SHOP_DEBUG_PORT", "" + debug.getLocalPort());
       } catch (IOException failure) {
         throw new UncheckedIOException(failure);
       }

@@ -27,7 +27,7 @@ services:
     working_dir: /app
     environment: {FOLDER: "file:///shared"}
     networks: [front]
-    ports: ["${SHOP_PORT}:7070", "5005"]
+    ports: ["${SHOP_PORT}:7070", "${SHOP_DEBUG_PORT}:5005"]
     volumes: ["shared:/shared"]
     depends_on: {migration: {condition: service_completed_successfully}}
   console:

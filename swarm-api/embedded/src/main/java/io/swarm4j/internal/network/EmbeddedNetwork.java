@@ -66,8 +66,10 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     this.nodeNetworks = new NodeNetworks(loop, views, Duration.ZERO);
     this.plane = new MachinePlane(name, options.time(), options.localhost(), Neighbours.NONE);
     this.surroundings = NodeNetworks.surroundingsOf(ofFirstNodes(options));
-    boolean shared = options.network() && options.block() == null && !options.leasesAddresses();
-    this.dynamicPorts = shared ? DynamicPortLease.take() : DynamicPortLease.NONE;
+    boolean usesLocalhost =
+        options.localhost() || (options.block() == null && !options.leasesAddresses());
+    this.dynamicPorts =
+        options.network() && usesLocalhost ? DynamicPortLease.take() : DynamicPortLease.NONE;
   }
 
   /** Returns the data planes that the runtimes of the swarm's initial nodes provide. */
