@@ -151,9 +151,13 @@ class SpecFieldsTest {
       String place, Set<String> required, Set<String> handled, String remedy) throws IOException {
     Set<String> unhandled = new TreeSet<>(required);
     unhandled.removeAll(handled);
-    assertThat(unhandled)
+    List<String> excepted = exceptions(place);
+    assertThat(unhandled.stream().filter(key -> !excepted.contains(key)))
         .as("%s; or give a reason for the place '%s' in exceptions.tsv", remedy, place)
-        .containsExactlyInAnyOrderElementsOf(exceptions(place));
+        .isEmpty();
+    assertThat(excepted.stream().filter(key -> !unhandled.contains(key)))
+        .as("remove these needless exceptions for the place '%s' from exceptions.tsv", place)
+        .isEmpty();
   }
 
   private static List<String> exceptions(String place) throws IOException {
