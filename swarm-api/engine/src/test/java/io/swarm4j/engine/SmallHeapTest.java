@@ -182,7 +182,7 @@ class SmallHeapTest {
     Manager(String... arguments) throws IOException {
       List<String> command = new ArrayList<>();
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      command.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError"));
+      command.addAll(List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError"));
       command.add(collector);
       command.addAll(List.of("-cp", System.getProperty("java.class.path")));
       command.add(SmallManager.class.getName());
