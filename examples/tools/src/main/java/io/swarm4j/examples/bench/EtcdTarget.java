@@ -96,13 +96,22 @@ final class EtcdTarget implements CommitTarget {
   private static int awaitLeader(List<EtcdClient> clients) throws InterruptedException {
     for (int tries = 0; tries < START_SECONDS * 4; tries++) {
       for (int i = 0; i < MEMBERS; i++) {
-        if (clients.get(i).leads()) {
+        // Two members can elect a leader before the third accepts clients.
+        if (clients.get(i).leads() && clients.stream().allMatch(EtcdTarget::takesWrites)) {
           return i;
         }
       }
       TimeUnit.MILLISECONDS.sleep(250);
     }
     throw new IllegalStateException("etcd has no leader after " + START_SECONDS + " s");
+  }
+
+  private static boolean takesWrites(EtcdClient member) {
+    return member
+        .put(utf8("ready"), new byte[0])
+        .orTimeout(1, TimeUnit.SECONDS)
+        .handle((done, failure) -> failure == null)
+        .join();
   }
 
   @Override
