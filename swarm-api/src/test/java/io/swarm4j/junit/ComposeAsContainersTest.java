@@ -13,6 +13,8 @@ import io.swarm4j.compose.Stack;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.stream.LogEntry;
 import io.swarm4j.stream.LogQuery;
 import java.io.IOException;
@@ -88,6 +90,8 @@ class ComposeAsContainersTest {
   void servicesReachEachOtherByNameOnlyOnCommonNetworks() {
     assertThat(in("echo", get("store", 80))).isEqualTo("built");
     assertThat(in("echo", get("the-store", 80))).isEqualTo("built");
+    assertThat(in("store", "hostname")).isEqualTo("shop-store-1");
+    assertThat(in("echo", get("shop-store-1", 80))).isEqualTo("built");
     assertThat(in("locked", DATAGRAM)).isEqualTo("pong");
     assertThat(in("locked", get("store", 80))).doesNotContain("built");
     assertThat(in("locked", "ip address")).contains("192.168.77.9/24");
@@ -173,10 +177,15 @@ class ComposeAsContainersTest {
   }
 
   @Test
-  void anUpdateKeepsAnonymousVolumesAndAFixedAddress() {
+  void evenAStartFirstUpdateKeepsAnonymousVolumesAndAFixedAddress() {
+    UpdatePolicy startFirst =
+        UpdatePolicy.builder()
+            .order(UpdateOrder.START_FIRST)
+            .monitor(Duration.ofMillis(100))
+            .build();
     in("store", "touch /layer /anonymous/updated");
     for (String service : List.of("shop_store", "shop_locked")) {
-      swarm.services().update(service, spec -> spec.withEnv("RELEASE", "2"));
+      swarm.services().update(service, spec -> spec.withEnv("RELEASE", "2").withUpdate(startFirst));
     }
     awaitStack();
 

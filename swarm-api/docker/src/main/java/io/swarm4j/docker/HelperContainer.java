@@ -221,9 +221,9 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   /**
    * Joins {@code local} to a new connection to {@code target}, and blocks until both are closed.
    */
-  void connect(SocketChannel local, InetSocketAddress target) {
+  void connect(SocketChannel local, InetSocketAddress target, KafkaAddresses kafka) {
     int number = lastChannel.addAndGet(2);
-    Tunnel tunnel = newTunnel(number);
+    Tunnel tunnel = newTunnel(number, kafka);
     channel.send(connectFrame(number, "tcp", target));
     try {
       tunnel.run(local, tools.work());
@@ -237,8 +237,8 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
     return Frame.of(Type.CONNECT, number, protocol + " " + address + " " + target.getPort());
   }
 
-  private Tunnel newTunnel(int number) {
-    Tunnel tunnel = new Tunnel(channel, number);
+  private Tunnel newTunnel(int number, KafkaAddresses kafka) {
+    Tunnel tunnel = new Tunnel(channel, number, kafka);
     tunnels.put(number, tunnel);
     receivers.put(number, tunnel::receive);
     if (ended.isDone()) {
@@ -271,7 +271,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   private void accepted(int number, String[] callerAndPort) {
-    Tunnel tunnel = newTunnel(number);
+    Tunnel tunnel = newTunnel(number, new KafkaAddresses(Map.of()));
     Acceptor acceptor = Objects.requireNonNull(acceptors.get(Integer.valueOf(callerAndPort[1])));
     var unused =
         tools

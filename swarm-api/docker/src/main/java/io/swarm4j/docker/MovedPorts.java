@@ -3,10 +3,16 @@ package io.swarm4j.docker;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.store.View;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,14 +31,34 @@ record MovedPorts(Map<Integer, Integer> moved) {
   private static final Pattern SETTING = Pattern.compile("(?i)advertise[\\w.-]*\\s*[=: ]\\s*\\S+");
   private static final Pattern NAME = Pattern.compile("(?i)[\\w.-]*advertise[\\w.-]*");
 
-  static MovedPorts of(TaskContext task) {
+  static MovedPorts of(ServiceSpec service) {
     return new MovedPorts(
-        PAIR.matcher(task.env().getOrDefault("SWARM_MOVED_PORTS", ""))
+        PAIR.matcher(service.task().container().env().getOrDefault("SWARM_MOVED_PORTS", ""))
             .results()
             .collect(
                 Collectors.toMap(
                     pair -> Integer.valueOf(pair.group(1)),
                     pair -> Integer.valueOf(pair.group(2)))));
+  }
+
+  /**
+   * Returns the port of localhost for each port that a broker of a service may advertise. A broker
+   * also advertises the ports of the other brokers of its stack.
+   */
+  static Map<Integer, Integer> advertisedBy(ServiceSpec service, View view) {
+    Map<Integer, Integer> ports = new HashMap<>();
+    Set<Integer> published = new HashSet<>();
+    for (Service each : view.services()) {
+      each.spec().endpoint().ports().forEach(port -> published.add(port.published()));
+      ports.putAll(of(each.spec()).moved());
+    }
+    // A port that only the test's properties name is published without having been moved.
+    for (PortSpec port : service.endpoint().ports()) {
+      if (port.published() != 0 && !published.contains(port.target())) {
+        ports.putIfAbsent(port.target(), port.published());
+      }
+    }
+    return ports;
   }
 
   /**

@@ -65,16 +65,21 @@ final class PodMounts {
     this.engine = engine;
     this.task = task;
     Map<String, Mount> byTarget = new LinkedHashMap<>();
-    if (image.getConfig() != null && image.getConfig().getVolumes() != null) {
-      for (String target : image.getConfig().getVolumes().keySet()) {
-        byTarget.put(
-            folder(target), MountBuilder.builder().type(MountType.VOLUME).target(target).build());
-      }
+    for (String target : volumesOf(image)) {
+      byTarget.put(
+          folder(target), MountBuilder.builder().type(MountType.VOLUME).target(target).build());
     }
     ContainerMounts.of(task).forEach(mount -> byTarget.put(folder(mount.target()), mount));
     byTarget.values().forEach(mount -> add(mount, disk));
     planFiles(byTarget.keySet());
     ContainerMounts.requireKnown(mounts, engine);
+  }
+
+  /** Returns the paths at which an image declares volumes. */
+  static Set<String> volumesOf(InspectImageResponse image) {
+    return image.getConfig() == null || image.getConfig().getVolumes() == null
+        ? Set.of()
+        : image.getConfig().getVolumes().keySet();
   }
 
   private static String folder(String path) {

@@ -65,9 +65,13 @@ record PodPlan(TaskContext task, EngineLabels settings) {
     return networkMode().equals("host");
   }
 
+  /**
+   * Returns the container's host name. The default has no underscore, which many servers refuse.
+   */
   String hostname() {
+    boolean chosen = task.service().task().container().hostname() != null;
     return ContainerHostName.of(
-        task.hostname(), task.service().task().container().hostname() != null);
+        chosen ? task.hostname() : task.hostname().replace('_', '-'), chosen);
   }
 
   /** Returns the task's places on the engine's networks, and creates the networks if necessary. */
@@ -125,7 +129,7 @@ record PodPlan(TaskContext task, EngineLabels settings) {
     labels.putAll(session.labels());
     HostConfig config = Objects.requireNonNull(command.withLabels(labels).getHostConfig());
     applySettings(config);
-    MovedPorts.of(task).applyTo(command);
+    MovedPorts.of(task.service()).applyTo(command);
     return command;
   }
 

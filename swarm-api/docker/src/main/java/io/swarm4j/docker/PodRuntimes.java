@@ -102,7 +102,7 @@ final class PodRuntimes implements ContainerRuntimes {
     try {
       EngineSession session = resources.own(new EngineSession(tools, id, images.helper()));
       Pods pods = new Pods(tools, session, views, faults);
-      ProgramFronts fronts = new ProgramFronts(session, views, pods);
+      ProgramFronts fronts = resources.own(new ProgramFronts(session, views, pods));
       parts = new Parts(tools, engine.describe(), views, session, images, pods, fronts);
     } catch (InterruptedException stop) {
       throw interrupted(stop);

@@ -14,6 +14,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ final class Pods {
     synchronized (slot) {
       Pod former = slot.pod;
       PodTask running = former == null ? null : former.user();
-      if (running != null && cannotOverlap(context)) {
+      if (running != null && cannotOverlap(context, image)) {
         running.evict();
       }
       if (former != null && former.suits(context)) {
@@ -108,10 +109,14 @@ final class Pods {
    * new task first. On separate machines the two would not meet, but here all nodes share one
    * engine.
    */
-  private static boolean cannotOverlap(TaskContext task) {
+  private static boolean cannotOverlap(TaskContext task, InspectImageResponse image) {
+    // Under Compose's meaning, the anonymous volumes belong to the slot too.
+    boolean keepsDisk = ComposeProject.includes(task.service());
     return !PodPlan.of(task).settings().under("ipv4_address").values().isEmpty()
+        || (keepsDisk && !PodMounts.volumesOf(image).isEmpty())
         || task.service().task().container().mounts().stream()
-            .anyMatch(mount -> !mount.readOnly() && mount.source() != null);
+            .filter(mount -> !mount.readOnly() && mount.type() != Mount.MountType.TMPFS)
+            .anyMatch(mount -> keepsDisk || mount.source() != null);
   }
 
   private Pod create(TaskContext task, InspectImageResponse image, String disk) throws IOException {
@@ -132,7 +137,7 @@ final class Pods {
       if (namespace != null && !plan.isOnHost()) {
         plan.join(command, namespace.helper(), engine.isPodman());
         if (plan.needsHelper()) {
-          MovedPorts.of(task).openInside(task, namespace.helper(), namespace.bridge());
+          MovedPorts.of(task.service()).openInside(task, namespace.helper(), namespace.bridge());
         }
       }
       String id = engine.create(command, Map.of());
@@ -164,7 +169,10 @@ final class Pods {
       LOG.debug("the helper of task={} cannot get privileges", name, refused);
       helper = session.start(plan.configure(session.helper(name), ofTask, false), endpoints);
     }
-    return new Pod.Namespace(helper, new PortBridge(helper, tools.work()));
+    return new Pod.Namespace(
+        helper,
+        new PortBridge(
+            helper, tools.work(), MovedPorts.advertisedBy(plan.task().service(), views.get())));
   }
 
   /** Returns the namespace of a service's running pod, or null if no service is named. */

@@ -40,6 +40,7 @@ final class PortBridge {
 
   private final HelperContainer helper;
   private final BlockingWork work;
+  private final Map<Integer, Integer> advertised;
   private final Map<Integer, Integer> localPorts = new HashMap<>();
 
   /** The address to which the container has bound a port, unless that is the wildcard address. */
@@ -47,7 +48,13 @@ final class PortBridge {
 
   private final Closeables sockets = new Closeables();
 
-  PortBridge(HelperContainer helper, BlockingWork work) {
+  /**
+   * Creates a bridge without ports.
+   *
+   * @param advertised the replacements for {@link KafkaAddresses}
+   */
+  PortBridge(HelperContainer helper, BlockingWork work, Map<Integer, Integer> advertised) {
+    this.advertised = advertised;
     this.helper = helper;
     this.work = work;
     Callbacks.thenAccept(helper.ended(), why -> close());
@@ -130,7 +137,7 @@ final class PortBridge {
     try {
       while (true) {
         SocketChannel client = listener.accept();
-        work.execute(() -> helper.connect(client, target(port)));
+        work.execute(() -> helper.connect(client, target(port), new KafkaAddresses(advertised)));
       }
     } catch (IOException closed) {
       // The helper has exited.

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class is thread-safe, and its methods block.
  */
-final class ProgramFronts {
+final class ProgramFronts implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramFronts.class);
 
   private final EngineSession session;
@@ -50,6 +50,7 @@ final class ProgramFronts {
   private final Pods pods;
   private final Map<ServiceId, Front> fronts = new HashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
+  private boolean closed;
 
   /** A front, with the names that it has on each network of the swarm. */
   private record Front(HelperContainer helper, Map<Network, List<String>> names) {}
@@ -68,6 +69,9 @@ final class ProgramFronts {
 
   /** Starts, stops and extends the fronts according to the swarm's current services and ports. */
   synchronized void refresh() throws IOException {
+    if (closed) {
+      return;
+    }
     View view = views.get();
     Map<Boolean, List<Service>> byKind =
         view.services().stream()
@@ -164,5 +168,11 @@ final class ProgramFronts {
             ? relays.connect(from.task().id(), new InetSocketAddress(chosen, port))
             : null;
     return relay != null ? relay : TaskAddresses.reach(from, List.of(chosen), port);
+  }
+
+  /** Waits for a refresh in progress and prevents further ones. The session removes the fronts. */
+  @Override
+  public synchronized void close() {
+    closed = true;
   }
 }

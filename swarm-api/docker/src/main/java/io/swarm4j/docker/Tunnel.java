@@ -27,10 +27,12 @@ final class Tunnel {
 
   private final HelperChannel channel;
   private final int id;
+  private final KafkaAddresses addresses;
   private final Semaphore credit = new Semaphore(WINDOW);
   private final BlockingQueue<Frame> events = new LinkedBlockingQueue<>();
 
-  Tunnel(HelperChannel channel, int id) {
+  Tunnel(HelperChannel channel, int id, KafkaAddresses addresses) {
+    this.addresses = addresses;
     this.channel = channel;
     this.id = id;
   }
@@ -73,6 +75,7 @@ final class Tunnel {
         return false;
       } else if (event.type() == Type.DATA) {
         int count = event.payload().remaining();
+        addresses.received(event.payload());
         while (event.payload().hasRemaining()) {
           local.write(event.payload());
         }
@@ -92,7 +95,8 @@ final class Tunnel {
     try {
       while (local.read(buffer.clear()) >= 0) {
         credit.acquire(buffer.position());
-        channel.send(new Frame(Type.DATA, id, buffer.flip()));
+        addresses.sent(buffer.flip());
+        channel.send(new Frame(Type.DATA, id, buffer));
       }
       channel.send(Frame.of(Type.END, id, ""));
       events.add(Frame.of(Type.END, 0, "")); // Channel 0 marks the end of the local input.
