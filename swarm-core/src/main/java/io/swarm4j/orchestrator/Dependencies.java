@@ -9,6 +9,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Locale;
@@ -67,9 +68,23 @@ final class Dependencies {
                           || now == TaskState.COMPLETE);
       case HEALTHY ->
           tasks.stream()
-              .anyMatch(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING);
+                  .anyMatch(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
+              || hasFinishedSetUp(service, tasks);
       case COMPLETED -> hasCompleted(state, service, tasks);
     };
+  }
+
+  /**
+   * Checks whether a service with Compose's meaning has been healthy, and has then exited for good,
+   * as a service that creates certificates does. Its dependents must still be able to restart.
+   */
+  private static boolean hasFinishedSetUp(Service service, List<Task> tasks) {
+    return ComposeProject.includes(service.spec())
+        && tasks.stream().allMatch(task -> task.state().isTerminal())
+        && tasks.stream()
+            .filter(task -> task.state() == TaskState.COMPLETE)
+            .map(task -> task.status().health())
+            .anyMatch(health -> health != null && health.ready());
   }
 
   private static boolean hasCompleted(State state, Service service, List<Task> tasks) {
