@@ -94,7 +94,7 @@ class ComposeAsContainersTest {
     assertThat(in("echo", get("shop-store-1", 80))).isEqualTo("built");
     assertThat(in("locked", DATAGRAM)).isEqualTo("pong");
     assertThat(in("locked", get("store", 80))).doesNotContain("built");
-    assertThat(in("locked", "ip address")).contains("192.168.77.9/24");
+    assertThat(in("locked", "ip address")).contains("192.168.77.2/24");
   }
 
   @Test
@@ -193,6 +193,6 @@ class ComposeAsContainersTest {
         .containsExactly("2", "/anonymous/updated");
     assertThat(in("locked", "echo $RELEASE; ip address"))
         .startsWith("2")
-        .contains("192.168.77.9/24");
+        .contains("192.168.77.2/24");
   }
 }

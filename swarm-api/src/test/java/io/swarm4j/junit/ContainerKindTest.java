@@ -20,10 +20,13 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -48,7 +51,7 @@ class ContainerKindTest {
 
   @TempDir Path folder;
 
-  /** A program that answers with the page of the service {@code broker}. */
+  /** A program that answers with the page of the service {@code web}. */
   public static final class App {
     private App() {}
 
@@ -58,7 +61,7 @@ class ContainerKindTest {
           "/",
           exchange -> {
             try (exchange) {
-              byte[] body = ("app saw " + page(URI.create("http://broker:9092"))).getBytes(UTF_8);
+              byte[] body = ("app saw " + page(URI.create("http://web"))).getBytes(UTF_8);
               exchange.sendResponseHeaders(200, body.length);
               exchange.getResponseBody().write(body);
             }
@@ -81,19 +84,47 @@ class ContainerKindTest {
   void containersAndProgramsReachEachOtherAndAnAdvertisedPortFollowsItsFreePort(
       Swarm swarm, Faults faults) throws IOException {
     int port = Integer.getInteger("broker.port");
-    String advertised = "OUTSIDE://localhost:" + port;
+    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      client.getOutputStream().write(HexFormat.of().parseHex("0000000400120004"));
+      assertThat(ByteBuffer.wrap(client.getInputStream().readNBytes(13)).getInt(9)).isEqualTo(port);
+    }
+
     String callApp = get("app", 8080).replace("timeout 1", "timeout 30");
+    assertThat(App.page(swarm.services().uri("mixed_app", 8080))).isEqualTo("app saw served");
+    assertThat(shell(swarm, "mixed_web.1", callApp)).isEqualTo("app saw served");
 
-    assertThat(App.page(URI.create("http://localhost:" + port))).isEqualTo(advertised);
-    assertThat(shell(swarm, "mixed_broker.1", get("127.0.0.1", port))).isEqualTo(advertised);
-    assertThat(App.page(swarm.services().uri("mixed_app", 8080)))
-        .isEqualTo("app saw " + advertised);
-    assertThat(shell(swarm, "mixed_broker.1", callApp)).isEqualTo("app saw " + advertised);
-
-    try (var cut = faults.between("app", "broker").partition()) {
-      assertThat(shell(swarm, "mixed_broker.1", get("app", 8080))).isEmpty();
+    try (var cut = faults.between("app", "web").partition()) {
+      assertThat(shell(swarm, "mixed_web.1", get("app", 8080))).isEmpty();
     }
     assertThat(faults.warnings()).isEmpty();
+  }
+
+  @SwarmTest(
+      containers = ALWAYS,
+      stack = FILES + "habits.yml",
+      awaitCompleted = {"setup", "migration"})
+  void commonHabitsOfComposeFilesWorkAlsoAfterTheLossOfDisks(Swarm swarm, Faults faults) {
+    assertThat(shell(swarm, "habits_tool.1", "echo $BIND"))
+        .isEqualTo("{{ GetInterfaceIP \"eth0\" }}");
+    assertThat(shell(swarm, "habits_tool.1", "grep scratch /proc/mounts"))
+        .startsWith("tmpfs")
+        .doesNotContain("noexec");
+    assertThat(
+            shell(
+                swarm,
+                "habits_tool.1",
+                "while nc -w 1 setup 1 2>&1 | grep -q connect; do :; done; nc setup 1"))
+        .as("the name of a service that has exited")
+        .contains("bad address");
+
+    shell(swarm, "habits_tool.1", "cd /shared; seq 500 | xargs touch");
+    faults.loseDisk("tool");
+    faults.loseDisk("db");
+    swarm.stacks().awaitConverged("habits", Duration.ofMinutes(1));
+
+    assertThat(shell(swarm, "habits_tool.2", "ls /shared")).isEmpty();
+    assertThat(shell(swarm, "habits_sidecar.1", "nc 127.0.0.1 5432 < /dev/null && echo open"))
+        .isEqualTo("open");
   }
 
   @SwarmTest(

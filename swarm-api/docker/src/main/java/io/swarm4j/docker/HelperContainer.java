@@ -18,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HelperContainer.class);
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(20);
   private static final int DRAIN_POLLS = 20;
   private static final long DRAIN_POLL_MILLIS = 25;
 
@@ -109,6 +111,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
       tools.work().execute(helper::read);
       tools.onEngine().start(id);
       helper.await(greeting);
+      helper.keepAlive();
       return helper;
     } catch (IOException | RuntimeException failure) {
       helper.channel.close();
@@ -137,6 +140,17 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   /** Returns a stage that completes with an explanation when the helper has exited. */
   CompletableFuture<String> ended() {
     return ended;
+  }
+
+  /**
+   * Sends an empty request regularly, because a proxy before the engine may close an idle
+   * connection.
+   */
+  private void keepAlive() {
+    if (!ended.isDone()) {
+      channel.send(Frame.of(Type.REQUEST, 0, "ping"));
+      tools.loop().schedule(KEEP_ALIVE, this::keepAlive);
+    }
   }
 
   private void read() {
@@ -264,9 +278,9 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   /** Makes the helper accept TCP connections, unless it does so already. This method blocks. */
-  synchronized void listen(String address, int port, Acceptor acceptor) throws IOException {
+  synchronized void listen(int port, Acceptor acceptor) throws IOException {
     if (acceptors.putIfAbsent(port, acceptor) == null) {
-      ask("listen " + address + " " + port);
+      ask("listen " + port);
     }
   }
 

@@ -58,8 +58,10 @@ final class ImageBuild extends EngineStream<BuildResponseItem> {
     try (Closeables resources = new Closeables()) {
       BuildImageCmd command = tools.engine().streams().buildImageCmd();
       String name = build.values().getOrDefault("dockerfile", "Dockerfile");
-      if (context.contains("://")) {
-        command.withRemote(URI.create(context)).withDockerfilePath(name);
+      if (context.matches(".*://.*|git@.*")) {
+        command
+            .withRemote(URI.create(context.replaceFirst("^(git@[^:]+):", "ssh://$1/")))
+            .withDockerfilePath(name);
       } else {
         Path file = Path.of(context).resolve(name);
         String inline = build.get("dockerfile_inline");
@@ -77,7 +79,9 @@ final class ImageBuild extends EngineStream<BuildResponseItem> {
       resources.own(command.exec(result)).await();
     } catch (IOException unreadable) {
       throw failure(
-          tag, FileErrors.reason(unreadable, Path.of(context)) + "; correct the key build");
+          tag,
+          FileErrors.reason(unreadable, Path.of(context))
+              + "; correct the service's build section");
     } catch (RuntimeException refused) {
       result.error = EngineFailures.text(refused);
     }

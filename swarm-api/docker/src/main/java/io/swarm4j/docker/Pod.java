@@ -108,6 +108,13 @@ final class Pod {
         && task.files().equals(creator.files());
   }
 
+  /**
+   * Checks whether the pod has a namespace that is not about to end, so that a sidecar can join it.
+   */
+  synchronized boolean hasLastingNamespace() {
+    return inUse && !diskLost && namespace != null && !namespace.helper().ended().isDone();
+  }
+
   synchronized void use(PodTask task) {
     tasks.add(task);
     latest = task;

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,8 +71,11 @@ final class PodMounts {
           folder(target), MountBuilder.builder().type(MountType.VOLUME).target(target).build());
     }
     ContainerMounts.of(task).forEach(mount -> byTarget.put(folder(mount.target()), mount));
+    Set<String> inMemory = new HashSet<>();
+    PodPlan.of(task).tmpfs().keySet().forEach(target -> inMemory.add(folder(target)));
+    byTarget.keySet().removeAll(inMemory);
     byTarget.values().forEach(mount -> add(mount, disk));
-    planFiles(byTarget.keySet());
+    planFiles(Stream.concat(byTarget.keySet().stream(), inMemory.stream()).toList());
     ContainerMounts.requireKnown(mounts, engine);
   }
 
@@ -131,7 +135,7 @@ final class PodMounts {
     }
   }
 
-  private void planFiles(Set<String> mounted) throws IOException {
+  private void planFiles(List<String> mounted) throws IOException {
     Map<String, TaskFile> inAnchor = new LinkedHashMap<>();
     boolean readOnly = task.service().task().container().readOnly();
     for (TaskFile file : task.files()) {
@@ -191,10 +195,13 @@ final class PodMounts {
       for (Map.Entry<String, TaskFile> file : files.entrySet()) {
         FileTarget target = file.getValue().target();
         TarArchiveEntry entry = new TarArchiveEntry(file.getKey());
-        entry.setMode(target.mode());
+        byte[] content = file.getValue().content().bytes();
+        // Compose mounts the file with its permissions, so a script is executable without a mode.
+        boolean isScript = content.length > 1 && content[0] == '#' && content[1] == '!';
+        entry.setMode(isScript && target.mode() == 0444 ? 0555 : target.mode());
         entry.setUserId(number(target.uid()));
         entry.setGroupId(number(target.gid()));
-        BuildContext.add(tar, entry, file.getValue().content().bytes());
+        BuildContext.add(tar, entry, content);
       }
     }
     engine.putArchive(container, folder, archive.toByteArray());

@@ -53,6 +53,11 @@ record PodPlan(TaskContext task, EngineLabels settings) {
         : "";
   }
 
+  /** Returns the options of each entry of the key {@code tmpfs}, by its path. */
+  Map<String, String> tmpfs() {
+    return settings.under("tmpfs").values();
+  }
+
   boolean needsHelper() {
     return !networkMode().matches("none|(service|container):.*");
   }
@@ -128,8 +133,10 @@ record PodPlan(TaskContext task, EngineLabels settings) {
     Map<String, String> labels = new LinkedHashMap<>(Objects.requireNonNull(command.getLabels()));
     labels.putAll(session.labels());
     HostConfig config = Objects.requireNonNull(command.withLabels(labels).getHostConfig());
-    applySettings(config);
-    MovedPorts.of(task.service()).applyTo(command);
+    applySettings(config.withTmpFs(tmpfs()));
+    if (!settings.get("entrypoint").isEmpty()) {
+      command.withEntrypoint(""); // This removes the entrypoint of the image.
+    }
     return command;
   }
 

@@ -62,10 +62,10 @@ final class PodPorts implements AutoCloseable {
       for (int port : bridge.datagramPorts()) {
         map(port, false);
       }
-      pollLater();
-    } catch (IOException ended) {
-      LOG.debug("the ports of task={} are no longer polled", task.name(), ended);
+    } catch (IOException failure) {
+      LOG.debug("the ports of task={} could not be read", task.name(), failure);
     }
+    pollLater();
   }
 
   /**
@@ -99,6 +99,10 @@ final class PodPorts implements AutoCloseable {
   private boolean isDeclared(int port) {
     return task.service().task().container().exposedPorts().contains(port)
         || task.service().endpoint().ports().stream().anyMatch(each -> each.target() == port);
+  }
+
+  synchronized boolean hasListened() {
+    return !streamPorts.isEmpty();
   }
 
   synchronized void onPort(Consumer<Integer> newListener) {

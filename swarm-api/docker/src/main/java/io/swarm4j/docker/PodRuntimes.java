@@ -59,7 +59,8 @@ final class PodRuntimes implements ContainerRuntimes {
       EngineSession session,
       SessionImages images,
       Pods pods,
-      ProgramFronts fronts) {}
+      ProgramFronts fronts,
+      DiskErasure erasure) {}
 
   /**
    * The service provider. It is public only because {@link java.util.ServiceLoader} requires that.
@@ -103,7 +104,16 @@ final class PodRuntimes implements ContainerRuntimes {
       EngineSession session = resources.own(new EngineSession(tools, id, images.helper()));
       Pods pods = new Pods(tools, session, views, faults);
       ProgramFronts fronts = resources.own(new ProgramFronts(session, views, pods));
-      parts = new Parts(tools, engine.describe(), views, session, images, pods, fronts);
+      parts =
+          new Parts(
+              tools,
+              engine.describe(),
+              views,
+              session,
+              images,
+              pods,
+              fronts,
+              new DiskErasure(session));
     } catch (InterruptedException stop) {
       throw interrupted(stop);
     }

@@ -68,6 +68,7 @@ final class PodTask extends SteppedContainer {
   private static final Duration PORT_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration ENGINE_START_INTERVAL = Duration.ofSeconds(5);
   private static final Duration START_INTERVAL = Duration.ofMillis(500);
 
   private final TaskContext context;
@@ -82,6 +83,7 @@ final class PodTask extends SteppedContainer {
   private volatile @Nullable Pod pod;
   private volatile @Nullable PodPorts ports;
   private volatile boolean awaitsPorts = true;
+  private volatile boolean isEarly = true;
   private volatile boolean erasesDisk;
   private boolean paused;
 
@@ -167,7 +169,7 @@ final class PodTask extends SteppedContainer {
     parts.fronts().refresh();
     parts.pods().connect(context, own);
     if (context.names() instanceof Relays relays) {
-      relays.hasDisk(task(), erase -> erasesDisk = erase);
+      relays.hasDisk(task(), this::loseDiskAtExit);
     }
     Pod.Namespace namespace = own.namespace();
     if (namespace != null) {
@@ -186,8 +188,21 @@ final class PodTask extends SteppedContainer {
       // A container whose helper has gone has no network, so it is replaced.
       Callbacks.thenAccept(namespace.helper().ended(), why -> forceToEnd());
     }
+    loop().schedule(untilFirstCheckOfEngine(), () -> isEarly = false);
     loop().schedule(PORT_TIMEOUT, () -> awaitsPorts = false);
     return new ContainerStatus(own.container(), 0, null, List.copyOf(declaredPorts()), null);
+  }
+
+  private void loseDiskAtExit(boolean loses) {
+    erasesDisk = loses;
+    if (loses) {
+      parts.erasure().expect(task());
+      // A task that has exited just now must not keep the others waiting.
+      Callbacks.whenComplete(
+          exit(), (exit, failure) -> inBackground(() -> parts.erasure().spare(task())));
+    } else {
+      parts.erasure().spare(task());
+    }
   }
 
   private Set<Integer> declaredPorts() {
@@ -217,16 +232,15 @@ final class PodTask extends SteppedContainer {
       exit = new Exit(KILLED, false, "the container is lost: " + EngineFailures.text(lost));
     }
     if (erasesDisk) {
-      try {
-        parts.pods().erase(own);
-      } catch (IOException | RuntimeException failure) {
-        erased.completeExceptionally(
-            EngineFailures.startFailed(
-                "task "
-                    + context.name()
-                    + " was killed, but its volumes could not be erased: "
-                    + EngineFailures.text(failure)));
-      }
+      own.loseDisk();
+      // The successor must not start before the volumes are empty.
+      parts
+          .erasure()
+          .arrive(task(), own.erasable())
+          .handle(
+              (done, failure) ->
+                  failure == null ? erased.complete(null) : erased.completeExceptionally(failure))
+          .join();
     }
     erased.complete(null);
     release();
@@ -376,6 +390,29 @@ final class PodTask extends SteppedContainer {
                 Objects.requireNonNullElse(check.interval(), DEFAULT_INTERVAL)));
   }
 
+  private @Nullable HealthCheck commandCheck() {
+    HealthCheck check = spec().health() != null ? spec().health() : imageHealth().orElse(null);
+    return check != null && DockerHealthChecks.isForEngine(check) ? check : null;
+  }
+
+  /**
+   * Returns how long Compose would wait before the first check. Until then, the check runs only if
+   * the container listens on a port. An earlier check would pass against the temporary server with
+   * which PostgreSQL or MySQL initializes itself, and can make RabbitMQ fail.
+   */
+  private Duration untilFirstCheckOfEngine() {
+    HealthCheck check = commandCheck();
+    if (check == null
+        || check.startPeriod() == null
+        || !ComposeProject.includes(context.service())) {
+      return Duration.ZERO;
+    }
+    // A start period that equals the interval was added to make the early checks possible.
+    Duration period = check.startPeriod();
+    boolean added = period.equals(Objects.requireNonNullElse(check.interval(), DEFAULT_INTERVAL));
+    return added || period.compareTo(ENGINE_START_INTERVAL) < 0 ? period : ENGINE_START_INTERVAL;
+  }
+
   @Override
   public CompletionStage<ProbeResult> probe(Probe probe, Duration timeout) {
     if (!isRunning()) {
@@ -398,6 +435,8 @@ final class PodTask extends SteppedContainer {
     } else if (known != null && probe instanceof Probe.Http http) {
       InetSocketAddress local = known.reach(http.port());
       result = NetProbe.http(local.getAddress(), local.getPort(), http.path(), timeout);
+    } else if (known != null && isEarly && known.scan().toCompletableFuture().get().isEmpty()) {
+      return new ProbeResult(false, 1, "the container does not listen on any port yet");
     } else {
       result = new ContainerProbes(tools, context, this::id, () -> null).run(probe, timeout);
     }
@@ -408,18 +447,18 @@ final class PodTask extends SteppedContainer {
   }
 
   /**
-   * Returns the ports to wait for. Compose waits for none, so a health check takes precedence, and
-   * a port that stays closed delays the task only for a limited time.
+   * Returns the ports to wait for. Compose waits for none, so any open port suffices for a task
+   * with a health check, and closed ports delay the task only for a limited time.
    */
   @Override
   public List<Integer> awaitedPorts() {
-    if (ports == null) {
+    PodPorts known = ports;
+    if (known == null) {
       return List.of();
     } else if (!ComposeProject.includes(context.service())) {
       return List.copyOf(declaredPorts());
     }
-    HealthCheck check = spec().health() != null ? spec().health() : imageHealth().orElse(null);
-    boolean checked = check != null && DockerHealthChecks.isForEngine(check);
+    boolean checked = commandCheck() != null && known.hasListened();
     return awaitsPorts && !checked ? publishedPorts() : List.of();
   }
 

@@ -17,11 +17,11 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Pods {
   private static final Logger LOG = LoggerFactory.getLogger(Pods.class);
+  private static final long OWNER_POLL_MILLIS = 50;
 
   private final ContainerTools tools;
   private final EngineSession session;
@@ -119,7 +120,8 @@ final class Pods {
             .anyMatch(mount -> keepsDisk || mount.source() != null);
   }
 
-  private Pod create(TaskContext task, InspectImageResponse image, String disk) throws IOException {
+  private Pod create(TaskContext task, InspectImageResponse image, String disk)
+      throws IOException, InterruptedException {
     EngineConnection engine = tools.engine();
     PodPlan plan = PodPlan.of(task);
     PodMounts mounts = new PodMounts(session, engine, task, image, disk);
@@ -136,9 +138,6 @@ final class Pods {
       }
       if (namespace != null && !plan.isOnHost()) {
         plan.join(command, namespace.helper(), engine.isPodman());
-        if (plan.needsHelper()) {
-          MovedPorts.of(task.service()).openInside(task, namespace.helper(), namespace.bridge());
-        }
       }
       String id = engine.create(command, Map.of());
       undo.own(() -> session.remove(id));
@@ -172,28 +171,37 @@ final class Pods {
     return new Pod.Namespace(
         helper,
         new PortBridge(
-            helper, tools.work(), MovedPorts.advertisedBy(plan.task().service(), views.get())));
+            helper,
+            tools.work(),
+            KafkaAddresses.replacementsFor(plan.task().service(), views.get())));
   }
 
-  /** Returns the namespace of a service's running pod, or null if no service is named. */
-  private Pod.@Nullable Namespace namespaceOf(String service) {
+  /**
+   * Returns the namespace of a service's pod, or null if no service is named. A task of the service
+   * counts as started before its pod exists, so this method waits for the pod.
+   */
+  private Pod.@Nullable Namespace namespaceOf(String service) throws InterruptedException {
     if (service.isEmpty()) {
       return null;
     }
-    for (Slot slot : slots.values()) {
-      Pod pod = slot.pod;
-      Pod.Namespace namespace = pod == null ? null : pod.namespace();
-      if (pod != null
-          && namespace != null
-          && pod.creator().service().name().equals(service)
-          && !namespace.helper().ended().isDone()) {
-        return namespace;
+    Service owner = views.get().serviceNamed(service);
+    boolean expected = owner != null && ProgramFronts.isContainer(owner.spec(), views.get());
+    long polls = tools.engine().answerLimit().toMillis() / OWNER_POLL_MILLIS;
+    for (long i = 0; expected && i < polls && !closing; i++) {
+      for (Slot slot : slots.values()) {
+        Pod pod = slot.pod;
+        if (pod != null
+            && pod.creator().service().name().equals(service)
+            && pod.hasLastingNamespace()) {
+          return pod.namespace();
+        }
       }
+      new CountDownLatch(1).await(OWNER_POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
     throw EngineFailures.startFailed(
         "network_mode names the service "
             + service
-            + ", which has no container with a network of its own; start that service as a container");
+            + ", which has no running container with a network; name a service that has one");
   }
 
   /** Puts the current faults in force for a task that is about to start in its pod. */
@@ -224,29 +232,6 @@ final class Pods {
     return task == null ? null : task.context();
   }
 
-  /** Erases the disk of a pod whose container has exited, so that the next task starts empty. */
-  void erase(Pod pod) throws IOException {
-    pod.loseDisk();
-    if (pod.erasable().isEmpty()) {
-      return;
-    }
-    List<Mount> volumes = new ArrayList<>();
-    for (Mount volume : pod.erasable()) {
-      volumes.add(volume.withTarget("/volume" + volumes.size()));
-    }
-    CreateContainerCmd command = session.helper("erase");
-    Objects.requireNonNull(command.getHostConfig())
-        .withMounts(ContainerMounts.of(volumes, Map.of(), file -> false));
-    HelperContainer helper = session.start(command, Map.of());
-    try (helper) {
-      for (Mount volume : volumes) {
-        helper.ask("erase " + volume.target());
-      }
-    } finally {
-      session.remove(helper.id());
-    }
-  }
-
   /** Retires an idle pod, unless the next task of its slot can use it. */
   void retireIfSpent(Pod pod) {
     Slot slot = slotOf(pod.creator());
@@ -258,8 +243,8 @@ final class Pods {
   }
 
   /**
-   * Retires the idle pods of removed services and of slots that were scaled away. Their helpers
-   * would otherwise keep answering to the service's name.
+   * Retires the idle pods of slots that get no further task. Their helpers would otherwise keep
+   * answering to the service's name.
    */
   void retireAbandoned(View view) {
     for (Map.Entry<SlotId, Slot> entry : slots.entrySet()) {
@@ -277,10 +262,9 @@ final class Pods {
 
   private static boolean isAbandoned(SlotId slot, View view) {
     Service service = view.service(slot.service());
-    List<Task> alive = view.tasksOf(slot.service()).stream().filter(Task::isDesiredAlive).toList();
     return service == null
         || service.isRemoved()
-        || (!alive.isEmpty() && alive.stream().noneMatch(task -> task.slot().equals(slot.slot())));
+        || view.tasksIn(slot.service(), slot.slot()).stream().noneMatch(Task::isDesiredAlive);
   }
 
   private void retire(Pod pod) {

@@ -89,7 +89,7 @@ final class ProgramFronts implements AutoCloseable {
         unneeded.remove(program.id());
         HelperContainer helper = front(program, names);
         for (int port : ports(program, view)) {
-          helper.listen("0.0.0.0", port, caller -> destination(caller, program.name(), port));
+          helper.listen(port, caller -> destination(caller, program.name(), port));
         }
       }
     }

@@ -1,6 +1,7 @@
 package io.swarm4j.docker;
 
 import com.github.dockerjava.api.command.InspectImageResponse;
+import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.internal.EngineLabels;
 import io.swarm4j.model.Payload;
@@ -10,6 +11,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Printable;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +106,7 @@ final class SessionImages {
       if (builds) {
         found = ImageBuild.run(tools, name, settings, line -> progress.latest = line);
       } else if (policy.equals("never")) {
-        throw missing(name, "the engine does not have it, and pull_policy is never");
+        throw missing(name, "pull_policy is never, so load the image into the engine first");
       } else {
         pull(name, platform, login, progress);
       }
@@ -126,7 +128,9 @@ final class SessionImages {
   }
 
   private static boolean runsOn(InspectImageResponse image, String platform) {
-    return platform.isEmpty() || platform.matches("[^/]+|[^/]+/" + image.getArch() + "(/.*)?");
+    String[] parts = platform.split("/", -1);
+    String architecture = HostFacts.architecture(Objects.requireNonNullElse(image.getArch(), ""));
+    return parts.length < 2 || HostFacts.architecture(parts[1]).equals(architecture);
   }
 
   private static TaskFailure missing(String name, String why) {

@@ -148,10 +148,10 @@ class Listener:
 
     last_channel = 0  # The helper uses even channels, and the JVM uses odd ones.
 
-    def __init__(self, address: str, port: str) -> None:
+    def __init__(self, port: str) -> None:
         self.port = port
         self.sock = socket.socket()
-        self.sock.bind((address, int(port)))
+        self.sock.bind(("", int(port)))
         self.sock.listen(1024)
         self.sock.setblocking(False)
         watch(self.sock.fileno(), self, select.POLLIN)

@@ -12,8 +12,10 @@ import io.swarm4j.model.Mount;
 import io.swarm4j.model.Privileges;
 import io.swarm4j.model.SecretReference;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +52,7 @@ final class ContainerReader {
             .image(image(service))
             .command(words(service, "entrypoint"))
             .args(words(service, "command"))
-            .env(variables.values())
+            .env(reading.options().containers() ? literal(variables.values()) : variables.values())
             .hiddenEnv(List.copyOf(variables.hidden()))
             .labels(Definition.labels(service))
             .groups(service.texts("group_add"))
@@ -90,6 +92,13 @@ final class ContainerReader {
             .putAll("ulimits", Placed.places(ulimits));
     List<HostAddress> hosts = hosts(service);
     return reading.build(origins, () -> builder.build().withHostAddresses(hosts));
+  }
+
+  /** Escapes the braces that would begin a template of the swarm, which Compose does not have. */
+  private static Map<String, String> literal(Map<String, String> variables) {
+    Map<String, String> escaped = new LinkedHashMap<>(variables);
+    escaped.replaceAll((name, value) -> value.replace("{{", "{{\"{{\"}}"));
+    return escaped;
   }
 
   private static List<String> capabilities(ComposeFields service, String key) {

@@ -2,6 +2,8 @@ package io.swarm4j.compose;
 
 import io.swarm4j.internal.EngineLabels;
 import io.swarm4j.model.Fault.Code;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.internal.ComposeProject;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,6 +21,7 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
   /** Matches a build context that is neither a URL nor an absolute path. */
   static final String RELATIVE_CONTEXT = "(?!.*://|git@)[^/~].*";
 
+  private static final int SMALLEST_RANGE = 28;
   private static final String BUILD = "build";
   private static final String NETWORK_MODE = "network_mode";
   private static final List<String> TEXTS =
@@ -110,6 +113,13 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
       settings.put(key, value.bytes());
     } else if (key.equals("cpu_shares")) {
       settings.put(key, value.count(Integer.MAX_VALUE));
+    } else if (key.equals("tmpfs")) {
+      for (String entry : value.textsOrOne()) {
+        String[] parts = entry.split(":", 2);
+        settings.put(key + "." + parts[0], parts.length > 1 ? parts[1] : "");
+      }
+    } else if (key.equals("entrypoint") && isEmpty(value)) {
+      settings.put(key, "none");
     } else if (key.equals("security_opt")) {
       value.texts().forEach(option -> settings.put(key + "." + settings.size(), option));
     } else if (key.equals(NETWORK_MODE) && !text.startsWith("service:")) {
@@ -125,6 +135,12 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
       return false;
     }
     return true;
+  }
+
+  private static boolean isEmpty(Value value) {
+    return value.isScalar()
+        ? Tree.text(value.node()).isEmpty()
+        : value.node() instanceof Yaml.Sequence list && list.items().isEmpty();
   }
 
   private void build(Value section, Map<String, @Nullable Object> settings) {
@@ -198,7 +214,43 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
             .forEach(part -> settings.put(part, fields.text(part)));
       }
     }
+    if (settings.get("subnet") instanceof String subnet && settings.get("ip_range") == null) {
+      reserveFixedAddresses(key, subnet, settings);
+    }
     return withLabels(Tree.without(network, "ipam", "enable_ipv6"), settings, "labels");
+  }
+
+  /**
+   * Limits the addresses that the engine assigns to a range without fixed addresses. Containers do
+   * not get their addresses in the order of their dependencies, so one could take another's
+   * address.
+   */
+  private void reserveFixedAddresses(
+      String key, String text, Map<String, @Nullable Object> settings) {
+    List<Ip> taken = new ArrayList<>();
+    for (Yaml service : services.values()) {
+      String address = reading.interpolateQuietly(service, "networks", key, "ipv4_address");
+      if (NetworkReader.isIp(address)) {
+        taken.add(Ip.parse(address));
+      }
+    }
+    if (taken.isEmpty()
+        || !text.matches("[0-9.]+/([1-9]|1[0-9]|2[0-7])")
+        || !NetworkReader.isIp(text.split("/", -1)[0])) {
+      return;
+    }
+    Subnet subnet = Subnet.parse(text);
+    for (int prefix = subnet.prefix() + 1; prefix <= SMALLEST_RANGE; prefix++) {
+      long size = 1L << (Integer.SIZE - prefix);
+      for (long offset = subnet.size() - size; offset > 0; offset -= size) {
+        Subnet range = new Subnet(subnet.first().plus(offset), prefix);
+        if (taken.stream().noneMatch(range::contains)) {
+          settings.put("ip_range", range);
+          settings.computeIfAbsent("gateway", unset -> subnet.first().plus(1));
+          return;
+        }
+      }
+    }
   }
 
   /**

@@ -85,6 +85,19 @@ class ContainerTranslationTest {
   }
 
   @Test
+  void theEngineAssignsAddressesFromARangeWithoutFixedOnes() throws IOException {
+    String file =
+        """
+        services: {db: {image: db, networks: {back: {ipv4_address: 10.5.0.200}}}}
+        networks: {back: {ipam: {config: [{subnet: 10.5.0.0/24}]}}}
+        """;
+
+    assertThat(
+            EngineLabels.in(read(write("compose.yml", file)).networks().get(0).labels()).values())
+        .contains(entry("ip_range", "10.5.0.128/26"), entry("gateway", "10.5.0.1"));
+  }
+
+  @Test
   void anInvalidValueIsReportedWithItsPlace() {
     assertThatThrownBy(
             () -> read(write("compose.yml", "services: {db: {image: db, shm_size: big}}")))

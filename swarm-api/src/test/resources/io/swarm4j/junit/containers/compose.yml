@@ -44,7 +44,7 @@ services:
     read_only: true
     secrets: [token]
     networks:
-      back: {ipv4_address: 192.168.77.9}
+      back: {ipv4_address: 192.168.77.2}
     depends_on:
       seed: {condition: service_completed_successfully}
 networks:

@@ -1,13 +1,16 @@
 services:
-  broker:
+  web:
     image: ${BASE}
-    command: [sh, -c, "mkdir /www; echo $$ADVERTISED_LISTENERS > /www/index.html; exec httpd -f -p 9092 -h /www"]
+    command: [sh, -c, "echo served > /tmp/index.html; exec httpd -f -h /tmp"]
     stop_signal: SIGKILL
-    ports: ["9092:9092"]
-    environment:
-      ADVERTISED_LISTENERS: OUTSIDE://localhost:9092
+    ports: ["80"]
   app:
     image: shop/app
     x-program: {main: "io.swarm4j.junit.ContainerKindTest$$App", jvm_options: [-Xmx32m, "-XX:TieredStopAtLevel=1"]}
     ports: ["8080"]
-    depends_on: [broker]
+    depends_on: [web]
+  broker: # Answers each request with its address, as Kafka writes it.
+    image: ${BASE}
+    command: [nc, -ll, -p, "9092", -e, sh, -c, "head -c 8 > /dev/null; printf 'localhost\\0\\0\\043\\204'"]
+    stop_signal: SIGKILL
+    ports: ["9092:9092"]

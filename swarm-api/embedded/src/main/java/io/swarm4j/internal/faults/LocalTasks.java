@@ -142,7 +142,8 @@ final class LocalTasks {
             + task.peer().service()
             + "\")";
     if (!covered.contains(task.id())) {
-      return "the task is a native program or a container, whose outgoing connections bypass fault"
+      return "the task is a native program, or a container with a network that the swarm does not control,"
+          + " whose outgoing connections bypass fault"
           + " injection; "
           + serverOnly;
     }
