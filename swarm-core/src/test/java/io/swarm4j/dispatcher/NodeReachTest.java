@@ -14,8 +14,8 @@ import io.swarm4j.model.StuckRemoval;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.testing.Feature;
+import io.swarm4j.testing.ForwardingLoop;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -394,8 +394,7 @@ class NodeReachTest {
   @Test
   void aJumpOfTheClockTakesNoNodeDown() {
     List<Duration> skew = new java.util.ArrayList<>(List.of(Duration.ZERO));
-    TestDispatcher skewed =
-        new TestDispatcher(EndpointGate.OPEN, loop -> new SkewedLoop(loop, skew));
+    TestDispatcher skewed = new TestDispatcher(EndpointGate.OPEN, loop -> skewed(loop, skew));
     FakeNode node = skewed.join();
 
     for (Duration jump : List.of(Duration.ofHours(1), Duration.ofHours(-1))) {
@@ -413,38 +412,15 @@ class NodeReachTest {
   }
 
   /**
-   * A loop whose wall clock is offset by the first element of {@code skew}, which the test can
-   * change.
+   * Returns a loop whose wall clock is offset by the first element of {@code skew}, which the test
+   * can change.
    */
-  private record SkewedLoop(Loop inner, List<Duration> skew) implements Loop {
-    @Override
-    public void execute(Runnable task) {
-      inner.execute(task);
-    }
-
-    @Override
-    public Timer schedule(Duration delay, Runnable task) {
-      return inner.schedule(delay, task);
-    }
-
-    @Override
-    public Instant now() {
-      return inner.now().plus(skew.get(0));
-    }
-
-    @Override
-    public long nanoTime() {
-      return inner.nanoTime();
-    }
-
-    @Override
-    public boolean isCurrent() {
-      return inner.isCurrent();
-    }
-
-    @Override
-    public void close() {
-      inner.close();
-    }
+  private static Loop skewed(Loop loop, List<Duration> skew) {
+    return new ForwardingLoop(loop) {
+      @Override
+      public Instant now() {
+        return super.now().plus(skew.get(0));
+      }
+    };
   }
 }

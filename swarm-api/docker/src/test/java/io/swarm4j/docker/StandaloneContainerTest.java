@@ -8,19 +8,16 @@ import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Ip;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
+import io.swarm4j.testing.ForwardingLoop;
+import io.swarm4j.testing.ForwardingTime;
 import io.swarm4j.testing.TestTask;
-import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.RealTime;
-import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,56 +38,19 @@ class StandaloneContainerTest {
   /**
    * Real time, except that timers with a delay of a minute fire only when the test triggers them.
    */
-  private static final class ImpatientTime implements Time {
-    private final Time real = new RealTime();
+  private static final class ImpatientTime extends ForwardingTime {
     private final Queue<Runnable> later = new ConcurrentLinkedQueue<>();
 
     @Override
-    public Instant now() {
-      return real.now();
-    }
-
-    @Override
-    public Chance newChance() {
-      return real.newChance();
-    }
-
-    @Override
-    public ThreadFactory newThreads(String name) {
-      return real.newThreads(name);
-    }
-
-    @Override
     public Loop newLoop(String name) {
-      Loop loop = real.newLoop(name);
-      return new Loop() {
+      return new ForwardingLoop(super.newLoop(name)) {
         @Override
         public Timer schedule(Duration delay, Runnable task) {
           if (!delay.equals(Duration.ofMinutes(1))) {
-            return loop.schedule(delay, task);
+            return super.schedule(delay, task);
           }
           later.add(task);
           return Timer.NONE;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-          loop.execute(task);
-        }
-
-        @Override
-        public Instant now() {
-          return loop.now();
-        }
-
-        @Override
-        public boolean isCurrent() {
-          return loop.isCurrent();
-        }
-
-        @Override
-        public void close() {
-          loop.close();
         }
       };
     }

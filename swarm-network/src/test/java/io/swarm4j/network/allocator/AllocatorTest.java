@@ -28,8 +28,8 @@ import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.testing.Feature;
+import io.swarm4j.testing.ForwardingLoop;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -359,7 +359,7 @@ class AllocatorTest {
   void anAddressThatCoolsDownInTheMiddleOfATurnIsNotForgotten() {
     for (int millis = 1; millis <= 10; millis++) {
       AllocatorOptions options = AllocatorOptions.DEFAULT.withCoolDown(Duration.ofMillis(millis));
-      swarm = new AllocatorFixture(options, 4096, loop -> new TickingLoop(loop, new AtomicLong()));
+      swarm = new AllocatorFixture(options, 4096, AllocatorTest::ticking);
       swarm.overlay("x", "10.0.9.0/29");
       List<Task> tasks = swarm.tasks(swarm.service(spec("web", "x")), 1, 5);
 
@@ -370,32 +370,20 @@ class AllocatorTest {
     }
   }
 
-  /** A loop whose clock advances by a millisecond on every read, as a real clock can. */
-  private record TickingLoop(Loop loop, AtomicLong looks) implements Loop {
-    @Override
-    public Instant now() {
-      return loop.now().plusMillis(looks.incrementAndGet());
-    }
+  /** Returns a loop whose clocks advance by a millisecond on every read, as real clocks can. */
+  private static Loop ticking(Loop loop) {
+    AtomicLong reads = new AtomicLong();
+    return new ForwardingLoop(loop) {
+      @Override
+      public Instant now() {
+        return super.now().plusMillis(reads.incrementAndGet());
+      }
 
-    @Override
-    public void execute(Runnable task) {
-      loop.execute(task);
-    }
-
-    @Override
-    public Timer schedule(Duration delay, Runnable task) {
-      return loop.schedule(delay, task);
-    }
-
-    @Override
-    public boolean isCurrent() {
-      return loop.isCurrent();
-    }
-
-    @Override
-    public void close() {
-      loop.close();
-    }
+      @Override
+      public long nanoTime() {
+        return super.nanoTime() + Duration.ofMillis(reads.incrementAndGet()).toNanos();
+      }
+    };
   }
 
   @Test
