@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.model.Cluster;
-import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.NetworkAttachmentSpec;
@@ -52,10 +51,7 @@ class ServersTest {
   @TempDir Path folder;
 
   private SwarmNodeBuilder server(String name) {
-    return SwarmNode.builder(folder.resolve(name))
-        .hostname(name)
-        .listen("127.0.0.1:0")
-        .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofMillis(500)));
+    return SwarmNode.builder(folder.resolve(name)).hostname(name).listen("127.0.0.1:0");
   }
 
   @Test
