@@ -412,7 +412,7 @@ final class ManagerConnection {
             deleter.done(),
             volumes.forHeartbeat(!deleter.done().isEmpty()),
             imagesToAskAbout()));
-    planBeat(timing.heartbeatRetry());
+    planBeat(timing.heartbeatRetry(open.hasOtherManagers()));
     listener.heartbeatSent();
   }
 

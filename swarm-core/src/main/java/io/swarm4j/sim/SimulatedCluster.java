@@ -309,6 +309,10 @@ public final class SimulatedCluster implements AutoCloseable {
     return consensus.isVoter(machine(machine).name);
   }
 
+  int managerCount() {
+    return consensus.voterCount();
+  }
+
   /**
    * Returns the node id of a machine.
    *

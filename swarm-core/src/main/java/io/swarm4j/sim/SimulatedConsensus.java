@@ -80,6 +80,10 @@ final class SimulatedConsensus {
     return voters.named(name) != null;
   }
 
+  int voterCount() {
+    return voters.all().size();
+  }
+
   /**
    * Adds a machine as a voter with an empty disk.
    *

@@ -83,6 +83,11 @@ record SimulatedManagers(
       }
     }
 
+    @Override
+    public boolean hasOtherManagers() {
+      return cluster.managerCount() > 1;
+    }
+
     private void arrive(ToManager message) {
       Dispatcher.Peer open = peer;
       if (open != null && peerMachine.manager == manager) {

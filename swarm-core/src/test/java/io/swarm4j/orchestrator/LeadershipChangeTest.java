@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Feature("C20")
 class LeadershipChangeTest {
@@ -54,6 +56,53 @@ class LeadershipChangeTest {
     for (Task task : swarm.running(web)) {
       assertThat(swarm.runtime(task.nodeId()).created).isEqualTo(1);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PT0.1S", "PT0.5S", "PT1S", "PT5S", "PT1M"})
+  void noTaskIsReplacedAfterALongTimeWithoutALeaderAtAnyHeartbeatPeriod(Duration period) {
+    TestSwarm restarted = new TestSwarm(1);
+    restarted.cluster(spec -> spec.withHeartbeatPeriod(period));
+    restarted.joinWorkers(50);
+    ServiceId web = restarted.create(ServiceSpec.of("web", "nginx").withReplicas(50));
+    List<TaskId> before = restarted.running(web).stream().map(Task::id).toList();
+
+    MemoryLog disk = MemoryLog.startingAt(restarted.view());
+    restarted.closeLeader();
+    restarted.pass(Duration.ofMinutes(1));
+    restarted.managers.add(new TestManager(restarted.time, disk, EndpointGate.OPEN));
+    restarted.pass(period.multipliedBy(10));
+
+    assertThat(restarted.view().nodes()).allMatch(n -> n.status().state() == NodeState.READY);
+    assertThat(restarted.running(web)).hasSize(50).extracting(Task::id).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"PT0.5S", "PT1S", "PT2S", "PT4S", "PT5S", "PT1M"})
+  void noTaskIsReplacedWhenTheLeaderGoesSilent(Duration period) {
+    swarm.cluster(spec -> spec.withHeartbeatPeriod(period));
+    ServiceId web = swarm.create(ServiceSpec.of("web", "nginx").withReplicas(3));
+    swarm.pass(Duration.ofMinutes(1));
+    List<TaskId> before = swarm.running(web).stream().map(Task::id).toList();
+
+    swarm.silenceLeader();
+    swarm.pass(period.multipliedBy(10));
+
+    assertThat(swarm.running(web)).hasSize(3).extracting(Task::id).isEqualTo(before);
+  }
+
+  @Test
+  void aNodeKeepsItsSessionWithTheOnlyManagerForSixteenSecondsOfSilence() {
+    TestSwarm single = new TestSwarm(1);
+    single.cluster(spec -> spec.withHeartbeatPeriod(Duration.ofSeconds(1)));
+    NodeId node = single.join("w1");
+
+    single.silenceLeader();
+
+    single.pass(Duration.ofSeconds(15));
+    assertThat(single.agent(node).hasSession()).isTrue();
+    single.pass(Duration.ofSeconds(2));
+    assertThat(single.agent(node).hasSession()).isFalse();
   }
 
   @Test

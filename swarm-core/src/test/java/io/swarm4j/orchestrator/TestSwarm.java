@@ -108,6 +108,12 @@ final class TestSwarm {
     old.close(time);
   }
 
+  /** Ends the leader without closing its connections, as a power failure does. */
+  void silenceLeader() {
+    machines.values().forEach(machine -> machine.wire.silence());
+    closeLeader();
+  }
+
   NodeId join(String hostname) {
     NodeId id = ids.node();
     write(
@@ -135,7 +141,7 @@ final class TestSwarm {
   }
 
   private void startAgent(NodeId id, Machine machine) {
-    machine.wire = new TestWire(this::leaderOrNull);
+    machine.wire = new TestWire(this::leaderOrNull, () -> managers.size() > 1);
     machine.agent =
         new Agent(
             id,

@@ -5,6 +5,7 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.model.UnavailableException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class TestWire implements Managers {
   private final Supplier<@Nullable TestManager> leader;
+  private final BooleanSupplier hasOtherManagers;
+  private @Nullable Connection latest;
   boolean cut;
 
-  TestWire(Supplier<@Nullable TestManager> leader) {
+  TestWire(Supplier<@Nullable TestManager> leader, BooleanSupplier hasOtherManagers) {
     this.leader = leader;
+    this.hasOtherManagers = hasOtherManagers;
   }
 
   @Override
@@ -27,12 +31,23 @@ final class TestWire implements Managers {
     if (cut || manager == null) {
       throw new UnavailableException("no manager in reach");
     }
-    return new Connection(manager, receiver, closed);
+    latest = new Connection(manager, receiver, closed);
+    return latest;
+  }
+
+  /** Makes the current connection drop all messages, including the notice that it was closed. */
+  void silence() {
+    if (latest != null) {
+      latest.dead = true;
+      latest.silent = true;
+    }
   }
 
   private final class Connection implements Link {
     private final Link inner;
+    private final boolean hadOtherManagers = hasOtherManagers.getAsBoolean();
     private boolean dead;
+    private boolean silent;
 
     Connection(TestManager manager, Consumer<ToNode> receiver, Runnable closed) {
       inner =
@@ -43,7 +58,11 @@ final class TestWire implements Managers {
                       receiver.accept(message);
                     }
                   },
-                  closed);
+                  () -> {
+                    if (!silent) {
+                      closed.run();
+                    }
+                  });
     }
 
     private boolean passes() {
@@ -56,6 +75,11 @@ final class TestWire implements Managers {
       if (passes()) {
         inner.send(message);
       }
+    }
+
+    @Override
+    public boolean hasOtherManagers() {
+      return hadOtherManagers;
     }
 
     @Override

@@ -120,6 +120,31 @@ class FailoverTest {
     assertThat(slots).hasSize(SHARDS).doesNotHaveDuplicates();
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aShortHeartbeatPeriodCostsNoOtherMemberItsTasksWhenTheLeaderIsLost(Loss loss) {
+    for (int seed = 0; seed < 10; seed++) {
+      SimulationOptions options =
+          SimulationOptions.of(new SimulatedEngine())
+              .managers(3)
+              .seed(seed)
+              .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(ofSeconds(1)))
+              .build();
+      try (SimulatedCluster cluster = SimulatedCluster.start(options)) {
+        Users.create(cluster, ServiceSpec.of("web", "nginx").withReplicas(SHARDS));
+        cluster.pass(ofSeconds(5));
+        String leader = member(cluster, true);
+        List<TaskId> others = runningBeside(cluster, leader);
+
+        loss.strike.accept(cluster, leader);
+        cluster.pass(ofSeconds(60));
+
+        assertThat(others).isNotEmpty();
+        assertThat(runningBeside(cluster, leader)).as("seed %d", seed).containsAll(others);
+      }
+    }
+  }
+
   /**
    * The moments of the loss cover a whole heartbeat period. Each moment uses its own seed, and
    * therefore different election times.

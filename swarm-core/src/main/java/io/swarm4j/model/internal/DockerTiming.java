@@ -21,14 +21,24 @@ public record DockerTiming(Duration heartbeat) implements NodeTiming {
    */
   static final Duration MAX_WAIT = Duration.ofSeconds(8);
 
+  private static final Duration USUAL_RETRY = Duration.ofSeconds(5);
+
+  /** Below this heartbeat period, three usual retries leave a node too little time to reconnect. */
+  private static final Duration SHORT_PERIOD = Duration.ofSeconds(4);
+
   @Override
   public boolean hasFailoverTime() {
     return false;
   }
 
+  /**
+   * Returns 5 seconds, or the heartbeat period if the node would otherwise give up a silent leader
+   * too late. A new leader waits only six periods for its nodes. A node keeps waiting for the only
+   * manager, because reconnecting would not help.
+   */
   @Override
-  public Duration heartbeatRetry() {
-    return Duration.ofSeconds(5);
+  public Duration heartbeatRetry(boolean hasOtherManagers) {
+    return hasOtherManagers && heartbeat.compareTo(SHORT_PERIOD) < 0 ? heartbeat : USUAL_RETRY;
   }
 
   @Override
@@ -36,9 +46,13 @@ public record DockerTiming(Duration heartbeat) implements NodeTiming {
     return GRACE_BEATS;
   }
 
+  /**
+   * Returns 8 seconds, or two heartbeat periods if that is shorter. A new leader waits only six
+   * periods for its nodes, and would mark a healthy node as down during a longer delay.
+   */
   @Override
   public Duration maxBackoff() {
-    return MAX_WAIT;
+    return Collections.min(List.of(MAX_WAIT, heartbeat.multipliedBy(2)));
   }
 
   @Override

@@ -164,7 +164,7 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   @Override
-  public Duration heartbeatRetry() {
+  public Duration heartbeatRetry(boolean hasOtherManagers) {
     return heartbeat();
   }
 

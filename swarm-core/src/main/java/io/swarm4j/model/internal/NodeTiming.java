@@ -37,8 +37,12 @@ public sealed interface NodeTiming permits DockerTiming, FailoverTiming {
   /** Returns the interval at which a node sends heartbeats. */
   Duration heartbeat();
 
-  /** Returns the time after which a node repeats an unanswered heartbeat. */
-  Duration heartbeatRetry();
+  /**
+   * Returns the time after which a node repeats an unanswered heartbeat.
+   *
+   * @param hasOtherManagers whether another manager can replace the leader that does not answer
+   */
+  Duration heartbeatRetry(boolean hasOtherManagers);
 
   /**
    * Returns the number of unanswered heartbeats that a node tolerates before it closes its

@@ -147,6 +147,11 @@ public final class RemoteManagers implements Managers {
     }
 
     @Override
+    public boolean hasOtherManagers() {
+      return known.all().size() > 1;
+    }
+
+    @Override
     public void onHeaders(Metadata headers) {
       versions =
           Objects.requireNonNullElse(
