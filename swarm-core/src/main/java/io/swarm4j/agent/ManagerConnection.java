@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.ReplicatedLink;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
@@ -412,7 +413,7 @@ final class ManagerConnection {
             deleter.done(),
             volumes.forHeartbeat(!deleter.done().isEmpty()),
             imagesToAskAbout()));
-    planBeat(timing.heartbeatRetry(open.hasOtherManagers()));
+    planBeat(timing.heartbeatRetry(open instanceof ReplicatedLink to && to.hasOtherManagers()));
     listener.heartbeatSent();
   }
 

@@ -1,5 +1,6 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.agent.internal.ReplicatedLink;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
@@ -43,7 +44,7 @@ record SimulatedManagers(
     return link;
   }
 
-  private final class Connection implements Link {
+  private final class Connection implements ReplicatedLink {
     private final SimulatedMachine peerMachine;
     private final Manager manager;
     private final SimulatedNetwork.Channel up;

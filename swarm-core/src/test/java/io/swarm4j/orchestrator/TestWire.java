@@ -1,5 +1,6 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.agent.internal.ReplicatedLink;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
@@ -43,7 +44,7 @@ final class TestWire implements Managers {
     }
   }
 
-  private final class Connection implements Link {
+  private final class Connection implements ReplicatedLink {
     private final Link inner;
     private final boolean hadOtherManagers = hasOtherManagers.getAsBoolean();
     private boolean dead;

@@ -25,16 +25,6 @@ public interface Managers {
      */
     void send(ToManager message);
 
-    /**
-     * Returns whether the node knows of other managers, which elect a new leader if the manager at
-     * the other end of this connection fails. The default is false.
-     *
-     * @since 0.6.0
-     */
-    default boolean hasOtherManagers() {
-      return false;
-    }
-
     @Override
     void close();
   }

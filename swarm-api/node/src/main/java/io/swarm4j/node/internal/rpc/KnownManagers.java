@@ -120,6 +120,11 @@ public final class KnownManagers {
     }
   }
 
+  /** Returns the number of known managers, not counting the fallback addresses. */
+  synchronized int count() {
+    return addresses.size();
+  }
+
   /** Returns the known manager addresses, with the presumed leader first. */
   public synchronized List<HostPort> all() {
     List<String> ordered = new ArrayList<>();

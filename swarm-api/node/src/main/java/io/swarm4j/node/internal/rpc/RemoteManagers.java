@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.rpc;
 
+import io.swarm4j.agent.internal.ReplicatedLink;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
@@ -106,7 +107,8 @@ public final class RemoteManagers implements Managers {
   }
 
   /** The gRPC stream of one session. Outgoing messages are queued while the stream is not ready. */
-  private final class Connection extends ClientCall.Listener<FromManager> implements Link {
+  private final class Connection extends ClientCall.Listener<FromManager>
+      implements ReplicatedLink {
     private final HostPort address;
     private final ManagedChannel channel;
     private final ClientCall<ToManager, FromManager> call;
@@ -148,7 +150,7 @@ public final class RemoteManagers implements Managers {
 
     @Override
     public boolean hasOtherManagers() {
-      return known.all().size() > 1;
+      return known.count() > 1;
     }
 
     @Override
