@@ -380,6 +380,20 @@
                   </oldVersion>
                 </configuration>
               </execution>
+              <execution>
+                <id>programs-of-0.6.0</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${releases}/0.6.0/api.jar</path>
+                    </file>
+                  </oldVersion>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

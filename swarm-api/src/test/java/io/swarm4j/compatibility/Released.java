@@ -20,7 +20,7 @@ import java.util.zip.ZipInputStream;
  * @param version the version number, which is also the name of the resource directory
  */
 record Released(String version) {
-  static final Released LATEST = new Released("0.5.0");
+  static final Released LATEST = new Released("0.6.0");
 
   static List<Released> all() {
     return List.of(
@@ -28,6 +28,7 @@ record Released(String version) {
         new Released("0.2.0"),
         new Released("0.3.0"),
         new Released("0.4.0"),
+        new Released("0.5.0"),
         LATEST);
   }
 

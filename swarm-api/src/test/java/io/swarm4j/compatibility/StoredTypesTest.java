@@ -34,10 +34,7 @@ class StoredTypesTest {
    * The components that were added since the latest release without a feature level, each with the
    * reason why a node of that release does no harm by ignoring it.
    */
-  private static final Map<String, String> IGNORABLE =
-      Map.of(
-          "ToNode.HeartbeatHeard.supersededImages",
-          "an older node keeps these images, as it did before");
+  private static final Map<String, String> IGNORABLE = Map.of();
 
   private final Schema code = SchemaReader.read(roots());
 

@@ -208,7 +208,7 @@ class RollingUpgradeTest {
    * the test does not take longer with each release.
    */
   static List<String> releases() {
-    return List.of(System.getProperty("swarm4j.upgrade.from", "0.5.0,0.1.0").split(","));
+    return List.of(System.getProperty("swarm4j.upgrade.from", "0.6.0,0.1.0").split(","));
   }
 
   @ParameterizedTest
