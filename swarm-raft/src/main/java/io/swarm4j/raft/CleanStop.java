@@ -44,6 +44,7 @@ final class CleanStop {
     Files.createDirectories(file(group).getParent());
     SafeFile.write(file(group), (TextChecksum.line(text.toString()) + text).getBytes(UTF_8));
     DirectorySync.sync(group);
+    Files.deleteIfExists(CommitMark.file(group));
   }
 
   /** Deletes the record of a clean shutdown. Call this method before Ratis modifies the log. */
@@ -71,12 +72,12 @@ final class CleanStop {
           String.format(
               Locale.ROOT,
               "%s is cut short, damaged or missing: the log ends with entry %d, but ended with"
-                  + " entry %d when the manager stopped. Restore the file, or move the manager's"
-                  + " data directory aside and let it join again, or restore a backup. If there is"
-                  + " no other manager and no backup, delete %s to accept the loss",
+                  + " entry %d when the manager stopped. %s. If there is no other manager and no backup,"
+                  + " delete %s to accept the loss",
               group.resolve(lines.get(1)),
               now.index(),
               last,
+              DamageErrors.REMEDY,
               file));
     }
     for (int i = 0; i < WITHOUT_CHECKSUM.size(); i++) {

@@ -2,7 +2,6 @@ package io.swarm4j.raft;
 
 import io.swarm4j.store.CorruptDataException;
 import java.nio.file.Path;
-import java.util.Locale;
 import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.jspecify.annotations.Nullable;
@@ -13,24 +12,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class DamageErrors {
 
+  /** The advice for a manager whose log cannot be used. A restore would split a working swarm. */
+  static final String REMEDY =
+      "Move the manager's data directory aside and let it join again. If the other managers have no"
+          + " majority, or there are none, see docs/recovery.md";
+
   private DamageErrors() {}
 
   static CorruptDataException of(Path file, Throwable found) {
     return new CorruptDataException(
-        String.format(
-            Locale.ROOT,
-            "%s is damaged: %s. Move the manager's data directory aside and let it join again, or"
-                + " restore a backup",
-            file,
-            found.getMessage()),
-        found);
+        file + " is damaged: " + found.getMessage() + ". " + REMEDY, found);
   }
 
   static CorruptDataException missing(String part) {
     return new CorruptDataException(
-        part
-            + " is missing. Put it back, or move the manager's data directory aside and let it"
-            + " join again, or restore a backup");
+        part + " is missing, and cannot be rebuilt from the other files. " + REMEDY);
   }
 
   static CorruptDataException unknown(Path file) {

@@ -66,8 +66,9 @@ record LogFiles(
    *
    * @param index the index of the last entry, or -1 if the log is empty
    * @param file the segment or snapshot that contains that entry, relative to the group's directory
+   * @param torn the newest segment if it has a torn tail, or else null
    */
-  record End(long index, String file) {}
+  record End(long index, String file, @Nullable OpenSegment torn) {}
 
   /**
    * Lists and verifies the group directory of a member that has been started before. Does not
@@ -84,6 +85,8 @@ record LogFiles(
       }
     }
     known(group, IN_GROUP);
+    // Reads the mark before the segments, because both grow while a member runs.
+    long committed = CommitMark.read(group);
     List<LogSegmentPath> segments = new ArrayList<>();
     Path empty = null;
     for (Path file : known(entries, IN_ENTRIES)) {
@@ -110,7 +113,32 @@ record LogFiles(
       throw empty == null ? gap : DamageErrors.of(empty, new IOException("it is empty", gap));
     }
     CleanStop.verify(group, files.end);
+    files.requireUnconfirmedTail(committed);
     return files;
+  }
+
+  /**
+   * Rejects a tail that looks torn, but begins with an entry that this member knew as committed.
+   */
+  private void requireUnconfirmedTail(long marked) {
+    long committed = Math.max(marked, snapshot == null ? -1 : lastEntryOf(snapshot).getIndex());
+    if (configuration != null && configuration.getTerm() > 0) {
+      committed = Math.max(committed, configuration.getIndex());
+    }
+    OpenSegment torn = end.torn();
+    if (torn != null && torn.nextIndex() <= committed) {
+      throw DamageErrors.of(
+          segments.get(segments.size() - 1).getPath(),
+          new IOException("entry " + torn.nextIndex() + " was confirmed, but cannot be read"));
+    }
+  }
+
+  /** Removes the remains of an interrupted write, which Ratis would refuse to read. */
+  void dropTornTail(Path group) throws IOException {
+    OpenSegment torn = end.torn();
+    if (torn != null) {
+      torn.dropTail(group);
+    }
   }
 
   /**
@@ -139,21 +167,31 @@ record LogFiles(
    * only logs a warning for a truncated segment, and deletes an empty segment.
    */
   private static End end(Path group, @Nullable Path snapshot, List<LogSegmentPath> segments) {
-    End end =
-        snapshot == null
-            ? new End(-1, ENTRIES)
-            : new End(lastEntryOf(snapshot).getIndex(), group.relativize(snapshot).toString());
+    long index = snapshot == null ? -1 : lastEntryOf(snapshot).getIndex();
+    String file = snapshot == null ? ENTRIES : group.relativize(snapshot).toString();
+    OpenSegment torn = null;
     for (LogSegmentPath segment : segments) {
-      long[] bounds = bounds(segment);
-      long last = bounds[0] + read(segment, entry -> {}) - 1;
-      if (bounds.length > 1 && last < bounds[1]) {
-        throw DamageErrors.of(segment.getPath(), new IOException("it ends with entry " + last));
+      if (torn != null) {
+        throw DamageErrors.missing("entry " + torn.nextIndex() + " of the log in " + group);
       }
-      if (last > end.index) {
-        end = new End(last, group.relativize(segment.getPath()).toString());
+      long[] bounds = bounds(segment);
+      long last;
+      if (bounds.length == 1) {
+        OpenSegment open = readOpen(segment, entry -> {});
+        torn = open.isTorn() ? open : null;
+        last = open.nextIndex() - 1;
+      } else {
+        last = bounds[0] + readClosed(segment, entry -> {}) - 1;
+        if (last < bounds[1]) {
+          throw DamageErrors.of(segment.getPath(), new IOException("it ends with entry " + last));
+        }
+      }
+      if (last > index) {
+        index = last;
+        file = group.relativize(segment.getPath()).toString();
       }
     }
-    return end;
+    return new End(index, file, torn);
   }
 
   /**
@@ -167,11 +205,28 @@ record LogFiles(
   }
 
   /**
-   * Passes each entry of a segment to {@code entries}, and returns the number of entries.
+   * Passes each complete entry of a segment to {@code entries}.
    *
    * @throws CorruptDataException if the segment is damaged; the message names the file
    */
-  static int read(LogSegmentPath segment, Consumer<LogEntryProto> entries) {
+  static void read(LogSegmentPath segment, Consumer<LogEntryProto> entries) {
+    if (bounds(segment).length == 1) {
+      readOpen(segment, entries);
+    } else {
+      readClosed(segment, entries);
+    }
+  }
+
+  private static OpenSegment readOpen(LogSegmentPath segment, Consumer<LogEntryProto> entries) {
+    try {
+      return OpenSegment.read(segment.getPath(), bounds(segment)[0], entries);
+    } catch (IOException damage) {
+      throw DamageErrors.of(segment.getPath(), damage);
+    }
+  }
+
+  /** Passes each entry of a full segment to {@code entries}, and returns the number of entries. */
+  private static int readClosed(LogSegmentPath segment, Consumer<LogEntryProto> entries) {
     try {
       return LogSegment.readSegmentFile(
           segment.getPath().toFile(),

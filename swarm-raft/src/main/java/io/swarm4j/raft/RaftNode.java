@@ -239,7 +239,7 @@ final class RaftNode implements AutoCloseable {
 
   /**
    * Checks that the data directory belongs to this Raft member and is intact. Only then does it
-   * repair the renames of log and snapshot folders that a crash may have interrupted. Returns the
+   * repair the writes and the renames of folders that a crash may have interrupted. Returns the
    * stored {@link MemberFile}, or a new one if the directory is new.
    */
   private MemberFile prepareDirectory() {
@@ -248,7 +248,7 @@ final class RaftNode implements AutoCloseable {
       Optional<MemberFile> found = newMember().verify(directory);
       if (found.isPresent()) {
         Path folder = GroupFolders.of(directory, options.group());
-        LogFiles.of(folder);
+        LogFiles.of(folder).dropTornTail(folder);
         LogFiles.restoreSnapshots(folder);
       }
       GroupFolders.tidy(Files.createDirectories(directory), options.group());
@@ -306,6 +306,8 @@ final class RaftNode implements AutoCloseable {
   private final class Events
       implements ReplicaStateMachine.Member, MemberWatch.Findings, DiskWatch.Findings {
     private final Runnable reopen;
+    private final CommitMark mark =
+        new CommitMark(options.directory().resolve(options.group().toString()));
 
     Events(Runnable reopen) {
       this.reopen = reopen;
@@ -365,6 +367,11 @@ final class RaftNode implements AutoCloseable {
     @Override
     public void applyFailed(Throwable cause) {
       fail(RaftFailures.ended(options.id(), cause));
+    }
+
+    @Override
+    public void committedUpTo(long index) {
+      mark.advanceTo(index);
     }
 
     @Override

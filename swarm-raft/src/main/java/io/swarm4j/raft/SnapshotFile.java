@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.util.Locale;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
 
@@ -47,12 +46,12 @@ final class SnapshotFile {
       throw newer.in(file);
     } catch (CorruptDataException damage) {
       throw new CorruptDataException(
-          String.format(
-              Locale.ROOT,
-              "snapshot %s cannot be read: %s. Move the manager's data directory aside and let it"
-                  + " join again, or restore a backup",
-              file,
-              damage.getMessage()),
+          "snapshot "
+              + file
+              + " cannot be read: "
+              + damage.getMessage()
+              + ". "
+              + DamageErrors.REMEDY,
           damage);
     }
   }

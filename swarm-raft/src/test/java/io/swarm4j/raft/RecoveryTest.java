@@ -219,7 +219,8 @@ class RecoveryTest {
     assertThatThrownBy(() -> group.restart("a"))
         .isInstanceOf(CorruptDataException.class)
         .hasMessageContaining(snapshot.getFileName().toString())
-        .hasMessageContaining("restore a backup");
+        .hasMessageContaining("let it join again")
+        .hasMessageNotContaining("restore a backup");
   }
 
   @Test

@@ -141,6 +141,44 @@ record Frame(Kind kind, int offset, int length, int unsynced, long index, long t
         segment.getLong(offset + TERM_AT));
   }
 
+  /** Checks whether the bytes at an offset begin like an end marker. */
+  static boolean beginsMarker(ByteBuffer segment, int offset) {
+    return segment.getInt(offset) == Kind.CLOSED.code || segment.getInt(offset) == Kind.SEALED.code;
+  }
+
+  /**
+   * Returns the end of the payload of an unreadable record according to its header, or -1 if the
+   * header is not that of the record with the given index.
+   */
+  static long claimedEnd(ByteBuffer segment, int offset, long index) {
+    int length = segment.getInt(offset + LENGTH_AT);
+    return segment.getInt(offset) == Kind.RECORD.code
+            && segment.getLong(offset + INDEX_AT) == index
+            && length >= 0
+            && length <= MAX_LENGTH
+        ? (long) offset + HEADER + length
+        : -1;
+  }
+
+  /**
+   * Checks whether the last frame of a segment becomes valid if its length is taken from the end of
+   * the data. A damaged length can point into the unused zeros, which resemble unwritten sectors.
+   */
+  static boolean hasOnlyDamagedLength(ByteBuffer segment, int offset, long firstIndex) {
+    int used = segment.limit();
+    while (used > offset + HEADER && segment.get(used - 1) == 0) {
+      used--;
+    }
+    ByteBuffer copy = ByteBuffer.allocate(segment.limit()).put(0, segment, 0, used);
+    for (int trailingZeros = 0; trailingZeros < ALIGNMENT; trailingZeros++) {
+      copy.putInt(offset + LENGTH_AT, used - offset - HEADER + trailingZeros);
+      if (read(copy, offset, firstIndex) != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static CRC32C checksumOfHeader(ByteBuffer bytes, int at, long segment, int offset) {
     CRC32C crc = new CRC32C();
     crc.update(ByteBuffer.allocate(12).putLong(segment).putInt(offset).flip());

@@ -131,7 +131,7 @@ final class SegmentReader {
    *     the disk
    */
   private void requireInterruptedWrite(int from, boolean isOld) {
-    boolean explained = isOld;
+    boolean explained = isOld || isTornOverMarker(from);
     for (int at = aligned(from); at + Frame.HEADER <= bytes.limit(); at += Frame.ALIGNMENT) {
       Frame frame = bytes.getInt(at) == 0 ? null : Frame.read(bytes, at, firstIndex);
       if (frame == null) {
@@ -158,6 +158,43 @@ final class SegmentReader {
                 at));
       }
     }
+    if (!explained && !isTornLastRecord(from)) {
+      throw damage(
+          "record " + next + " cannot be read and does not look like an interrupted write");
+    }
+  }
+
+  /**
+   * Checks whether the unreadable data is an incomplete end marker, or a mixture of a marker and
+   * the record that was replacing it. A mixture is possible only if the header spans two sectors.
+   */
+  private boolean isTornOverMarker(int from) {
+    int endOfHeader = from + Frame.HEADER;
+    int nextSector = from - from % SECTOR + SECTOR;
+    return isZero(endOfHeader, bytes.limit())
+        || (nextSector < endOfHeader
+            && (Frame.beginsMarker(bytes, from)
+                || isZero(endOfHeader, Math.min(bytes.limit(), nextSector + SECTOR))));
+  }
+
+  /**
+   * Checks whether an unreadable record, which no readable frame follows, contains an unwritten
+   * sector, or is cut short by zeros or by the end of the file.
+   */
+  private boolean isTornLastRecord(int from) {
+    if (hasUnwrittenSector(from, Math.min(bytes.limit(), from + Frame.HEADER + SECTOR - 1))) {
+      return true;
+    }
+    long end = Frame.claimedEnd(bytes, from, next);
+    if (end < 0 || Frame.hasOnlyDamagedLength(bytes, from, firstIndex)) {
+      return false;
+    }
+    if (end > bytes.limit()
+        || aligned((int) end) > bytes.limit()
+        || isZero((int) end - 1, bytes.limit())) {
+      return true;
+    }
+    return hasUnwrittenSector(from, Math.min(bytes.limit(), (int) end + SECTOR - 1));
   }
 
   /**

@@ -128,7 +128,7 @@ class DamageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aFlippedBitIsCutOffInTheLastRecordAndRefusedElsewhere(boolean closed) throws IOException {
+  void flippedBitIsRefusedInEveryRecord(boolean closed) throws IOException {
     writeRecords(9, closed);
     byte[] whole = disk.get(FIRST);
     int lastBegins = FileHeader.BYTES;
@@ -143,7 +143,7 @@ class DamageTest {
         Throwable thrown = catchThrowable(() -> new LogRecovery(damaged, OPTIONS, replayed).run());
         if (thrown == null) {
           assertThat(at).as("opened").isGreaterThanOrEqualTo(lastBegins);
-          assertThat(replayed.records()).hasSizeGreaterThanOrEqualTo(8);
+          assertThat(replayed.records()).hasSize(9);
         } else {
           assertThat(thrown).isInstanceOf(CorruptDataException.class);
           refused++;
@@ -151,9 +151,9 @@ class DamageTest {
         assertThat(written.subList(0, replayed.records().size())).isEqualTo(replayed.records());
       }
     }
-    // In a closed log, the end marker proves that the last record was complete too.
+
     int lastEnds = lastBegins + Frame.size(text(8).length());
-    assertThat(refused).isEqualTo(8 * (closed ? lastEnds : lastBegins));
+    assertThat(refused).isEqualTo(8 * lastEnds);
   }
 
   @Test
@@ -279,8 +279,7 @@ class DamageTest {
     writer.abandon();
     byte[] bytes = disk.get(FIRST);
     int third = FileHeader.BYTES + Frame.size(5) + Frame.size(6);
-    bytes[third] ^= 1;
-    disk.put(FIRST, bytes);
+    disk.put(FIRST, Arrays.copyOf(bytes, third + Frame.HEADER + 150)); // The copies are intact.
     assertThat(open(disk, OPTIONS).records()).containsExactly("first", "second");
   }
 

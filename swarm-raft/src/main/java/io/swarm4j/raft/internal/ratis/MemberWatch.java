@@ -8,7 +8,7 @@ import org.apache.ratis.util.LifeCycle;
 /**
  * Periodically checks a running member for two failures that Ratis does not report. The member's
  * directory may have been deleted, so that it writes to files that can never be reopened, or Ratis
- * may have closed the member.
+ * may have closed the member. Each check also reports the progress of the log.
  */
 public final class MemberWatch implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(500);
@@ -23,6 +23,9 @@ public final class MemberWatch implements AutoCloseable {
    * event loop of the {@link MemberWatch}.
    */
   public interface Findings {
+    /** Called after each check that finds no failure, with the last synced and committed index. */
+    void committedUpTo(long index);
+
     void directoryDeleted();
 
     /**
@@ -62,6 +65,8 @@ public final class MemberWatch implements AutoCloseable {
     } else if (state == LifeCycle.State.CLOSED) {
       findings.closedOutsideGroup();
     } else {
+      findings.committedUpTo(
+          Math.min(division.lastCommitted(), division.ratis().getRaftLog().getFlushIndex()));
       loop.schedule(PERIOD, this::check);
     }
   }
