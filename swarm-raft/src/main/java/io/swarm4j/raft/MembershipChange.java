@@ -12,10 +12,11 @@ import java.util.Locale;
  * <p>As in Docker, a member can only be removed if a majority of the remaining members is
  * reachable.
  *
+ * @param former the ids of the members for which the change was validated
  * @param members the ids of all members after the change
  * @param member the id of the member that is added or removed
  */
-record MembershipChange(List<String> members, String member) {
+record MembershipChange(List<String> former, List<String> members, String member) {
 
   /**
    * Returns the change that adds a member. If the member is already in the group, the member list
@@ -26,7 +27,7 @@ record MembershipChange(List<String> members, String member) {
     if (!members.contains(member)) {
       members.add(member);
     }
-    return new MembershipChange(members, member);
+    return new MembershipChange(ids(present), members, member);
   }
 
   /**
@@ -64,7 +65,7 @@ record MembershipChange(List<String> members, String member) {
               quorum,
               String.join(" or ", lost)));
     }
-    return new MembershipChange(ids(left), member);
+    return new MembershipChange(ids(present), ids(left), member);
   }
 
   private static List<String> ids(List<RaftMember> members) {

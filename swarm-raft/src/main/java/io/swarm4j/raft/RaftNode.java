@@ -21,7 +21,9 @@ import io.swarm4j.raft.internal.ratis.QuorumCheck;
 import io.swarm4j.raft.internal.ratis.RatisDisk;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
 import io.swarm4j.raft.internal.ratis.SharedThreads;
+import io.swarm4j.raft.internal.ratis.StaleVoters;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
+import io.swarm4j.raft.internal.ratis.VotingFloor;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.file.DirectoryLock;
 import io.swarm4j.store.file.StorageException;
@@ -171,6 +173,7 @@ final class RaftNode implements AutoCloseable {
     LeaderWatch watch = new LeaderWatch();
     DuplicateAppendFilter known = new DuplicateAppendFilter();
     DurableReplies durable = new DurableReplies();
+    StaleVoters votes = new StaleVoters();
     try {
       RaftServer built =
           RaftServer.newBuilder()
@@ -183,12 +186,13 @@ final class RaftNode implements AutoCloseable {
                   })
               .setProperties(properties)
               .setParameters(
-                  RatisSettings.parameters(options, commits, durable, watch, known, late))
+                  RatisSettings.parameters(options, commits, votes, durable, watch, known, late))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setThreadGroup(new ThreadGroup("swarm-raft-" + options.id()))
               .build();
       server = built;
       durable.begin(built, group);
+      votes.begin(built);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         registerPeers(tcp.addresses(), built.getServerRpc());
       }
@@ -318,6 +322,9 @@ final class RaftNode implements AutoCloseable {
       Path folder = GroupFolders.of(options.directory(), options.group());
       CleanStop.delete(folder);
       if (MemberFile.isMissing(options.directory())) {
+        if (options.founders().isEmpty()) {
+          VotingFloor.awaitLeader(folder);
+        }
         DirectorySync.sync(folder.resolve(LogFiles.ENTRIES));
         DirectorySync.sync(folder);
         newMember().write(options.directory());
@@ -521,6 +528,9 @@ final class RaftNode implements AutoCloseable {
     }
     SetConfigurationRequest.Arguments arguments =
         SetConfigurationRequest.Arguments.newBuilder()
+            .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+            .setServersInCurrentConf(change.former().stream().map(this::peer).toList())
+            .setListenersInCurrentConf(List.of())
             .setServersInNewConf(change.members().stream().map(this::peer).toList())
             .build();
     SetConfigurationRequest request =

@@ -4,6 +4,7 @@ import io.swarm4j.raft.internal.jvm.JvmRpcType;
 import io.swarm4j.raft.internal.jvm.JvmServers;
 import io.swarm4j.raft.internal.ratis.AddresseeCheck;
 import io.swarm4j.raft.internal.ratis.CommitNotifier;
+import io.swarm4j.raft.internal.ratis.StaleVoters;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
 import io.swarm4j.store.internal.HeapShare;
 import java.net.InetSocketAddress;
@@ -171,7 +172,10 @@ final class RatisSettings {
   }
 
   static Parameters parameters(
-      RaftOptions options, CommitNotifier commits, ServerInterceptor... interceptors) {
+      RaftOptions options,
+      CommitNotifier commits,
+      StaleVoters votes,
+      ServerInterceptor... interceptors) {
     RaftTransport transport = options.transport();
     Parameters parameters = new Parameters();
     if (transport instanceof RaftTransport.InJvm inJvm) {
@@ -199,7 +203,8 @@ final class RatisSettings {
       GrpcConfigKeys.Server.setServicesCustomizer(
           parameters,
           (builder, types) -> {
-            NettyServerBuilder server = outer.customize(builder, types);
+            // The first interceptor runs last, so only an authenticated manager gets a vote.
+            NettyServerBuilder server = outer.customize(builder.intercept(votes), types);
             List.of(interceptors).forEach(server::intercept);
             // The last interceptor runs first. An authority with a port is an address, not an id.
             return server.intercept(new AddresseeCheck(options.id(), name -> !name.contains(":")));

@@ -157,6 +157,29 @@ class TcpTest {
   }
 
   @Test
+  void managerThatMissedTheGrowthElectsOneOfTheNewManagers() throws Exception {
+    found("a", "b", "c");
+    group.awaitLeader().writeAndAwait("before");
+    group.awaitOnAll("before");
+    group.stop("c");
+    for (String id : List.of("d", "e")) {
+      group.start(at(freeAddress(), id));
+      add(id);
+    }
+    group.awaitLeader().writeAndAwait("meanwhile");
+    group.awaitOnAll("meanwhile");
+    group.stopAll();
+
+    for (String id : List.of("c", "d", "e")) {
+      group.start(at(freeAddress(), id));
+    }
+
+    group.awaitLeader().writeAndAwait("after");
+    group.awaitOnAll("after");
+    assertThat(group.get("c").has("meanwhile")).isTrue();
+  }
+
+  @Test
   void managerRejoinsAtAnotherAddress() throws Exception {
     found("a", "b", "c");
     group.awaitLeader().writeAndAwait("before");

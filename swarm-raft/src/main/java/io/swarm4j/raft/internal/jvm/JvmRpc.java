@@ -1,6 +1,8 @@
 package io.swarm4j.raft.internal.jvm;
 
 import io.swarm4j.raft.internal.ratis.DurableReplies;
+import io.swarm4j.raft.internal.ratis.StaleVoters;
+import io.swarm4j.raft.internal.ratis.VotingFloor;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -109,8 +111,12 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     RaftServer peer = peer(request.getServerRequest());
     return callOnNewThread(
         () -> {
-          RequestVoteReplyProto reply = peer.requestVote(request);
-          DurableReplies.syncVote(request, reply, member(peer, request.getServerRequest()));
+          RaftServer.Division member = member(peer, request.getServerRequest());
+          RequestVoteReplyProto reply = StaleVoters.answer(request, member);
+          if (reply == null) {
+            reply = peer.requestVote(request);
+          }
+          DurableReplies.syncVote(request, reply, member);
           return reply;
         });
   }
@@ -148,6 +154,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
       AppendEntriesRequestProto request) throws IOException {
     RaftServer peer = peer(request.getServerRequest());
     RaftServer.Division member = member(peer, request.getServerRequest());
+    VotingFloor.learn(request, member);
     return peer.appendEntriesAsync(request)
         .thenCompose(
             reply ->

@@ -93,7 +93,10 @@ public final class SharedThreads {
       batches.setAccessible(true);
       ((Map<?, ?>) batches.get(null)).clear();
     } catch (ReflectiveOperationException | RuntimeException inaccessible) {
-      LOG.debug("the timer threads of Ratis cannot be stopped", inaccessible);
+      LOG.warn(
+          "the timer threads of Ratis cannot be stopped, so they keep this class loader in memory;"
+              + " use the version of Ratis that Swarm4J depends on",
+          inaccessible);
     }
   }
 }

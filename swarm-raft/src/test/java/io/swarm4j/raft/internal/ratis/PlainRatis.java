@@ -79,6 +79,15 @@ final class PlainRatis implements AutoCloseable {
   }
 
   RaftServer.Division start(String id) throws IOException {
+    return start(id, peers);
+  }
+
+  /** Starts a member that waits for a leader to add it. */
+  RaftServer.Division startOutsideTheGroup(String id) throws IOException {
+    return start(id, List.of());
+  }
+
+  private RaftServer.Division start(String id, List<RaftPeer> founders) throws IOException {
     RaftPeer peer =
         peers.stream().filter(one -> one.getId().toString().equals(id)).findFirst().orElseThrow();
     RaftProperties properties = new RaftProperties();
@@ -97,7 +106,7 @@ final class PlainRatis implements AutoCloseable {
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(peer.getId())
-            .setGroup(RaftGroup.valueOf(group, peers))
+            .setGroup(RaftGroup.valueOf(group, founders))
             .setStateMachineRegistry(any -> stateMachines.get())
             .setProperties(properties)
             .setOption(RaftStorage.StartupOption.RECOVER)

@@ -180,6 +180,20 @@ class RatisBehaviourTest {
   }
 
   @Test
+  void memberRefusesACandidateThatIsNotInItsOwnConfiguration() throws Exception {
+    RaftServer.Division follower = ratis.of("a", "b").start("b");
+
+    assertThat(
+            follower
+                .getRaftServer()
+                .requestVote(StaleVotersTest.request(follower, "d", 5, 9))
+                .getServerReply()
+                .getSuccess())
+        .as(needs(StaleVoters.class))
+        .isFalse();
+  }
+
+  @Test
   void aFollowerAcknowledgesEntriesThatAreMeantForAnotherMember() throws Exception {
     RaftServer.Division follower = ratis.of("a", "b", "c").start("b");
     AppendEntriesRequestProto forAnother =
@@ -325,7 +339,7 @@ class RatisBehaviourTest {
 
     assertThat(artifact.getProperty("version"))
         .as(
-            "review TransportInitializer, DiskSpace, LogFiles, DurableReplies.syncVote and RaftSnapshots.syncReceived")
+            "review TransportInitializer, DiskSpace, LogFiles, OpenSegment, StaleVoters, DurableReplies.syncVote and RaftSnapshots.syncReceived")
         .isEqualTo("3.3.0");
   }
 
@@ -345,7 +359,7 @@ class RatisBehaviourTest {
   }
 
   /** Returns the request in which member a would send the first entries, all of them committed. */
-  private static AppendEntriesRequestProto entries(RaftServer.Division to, int count) {
+  static AppendEntriesRequestProto entries(RaftServer.Division to, int count) {
     AppendEntriesRequestProto.Builder request =
         AppendEntriesRequestProto.newBuilder()
             .setServerRequest(Division.of(to).header(RaftPeerId.valueOf("a"), to.getId()))

@@ -312,10 +312,15 @@ public final class ManagerGroup {
    * closed.
    */
   public boolean isOnlyMember() {
+    return voters().size() == 1;
+  }
+
+  /** Returns the ids of the voters in this manager's log, or an empty list if the log is closed. */
+  public List<String> voters() {
     try {
-      return log.members().size() == 1;
+      return log.members().stream().map(RaftMember::id).toList();
     } catch (UnavailableException closed) {
-      return false;
+      return List.of();
     }
   }
 
@@ -425,7 +430,9 @@ public final class ManagerGroup {
    */
   public synchronized void suggest(NodeId manager, HostPort address) {
     String id = manager.toString();
-    if (addresses.find(id).isPresent() && !address.equals(own) && !id.equals(log.id())) {
+    if ((addresses.find(id).isPresent() || voters().contains(id))
+        && !address.equals(own)
+        && !id.equals(log.id())) {
       suggested.put(id, new Suggestion(address, time.now().plus(SUGGESTED_FOR)));
       callAt(manager, address);
     }
