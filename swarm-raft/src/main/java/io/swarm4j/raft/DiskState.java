@@ -29,9 +29,9 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 
 /**
- * The state in the directory of a stopped manager. It consists of the snapshot and all later log
- * entries, including entries that the manager does not know to be committed. Reading it does not
- * modify the log.
+ * The state in the directory of a manager. It consists of the snapshot and all later log entries,
+ * including entries that the manager does not know to be committed. Reading it does not modify the
+ * log.
  */
 final class DiskState {
   private final Path directory;
@@ -66,10 +66,28 @@ final class DiskState {
     try {
       disk.read();
     } catch (IOException failed) {
-      throw new UnavailableException(
-          directory + " cannot be read: " + FileErrors.reason(failed, directory), failed);
+      throw unreadable(directory, failed);
     }
     return disk;
+  }
+
+  /**
+   * Reads the state from the directory of a manager that runs in this process. The read fails as if
+   * the log were damaged when the manager renames or deletes a file at the same time.
+   */
+  static View readWhileRunning(Path directory, KeyRing keys) {
+    DiskState disk = new DiskState(directory, keys);
+    try {
+      disk.replay(LogFiles.of(GroupFolders.of(directory, disk.member.group())));
+    } catch (IOException failed) {
+      throw unreadable(directory, failed);
+    }
+    return disk.state;
+  }
+
+  private static UnavailableException unreadable(Path directory, IOException failed) {
+    return new UnavailableException(
+        directory + " cannot be read: " + FileErrors.reason(failed, directory), failed);
   }
 
   MemberFile member() {
@@ -118,21 +136,24 @@ final class DiskState {
       if (lock.tryLock() == null) {
         throw running();
       }
-      LogFiles files = LogFiles.of(group);
-      LogEntryProto configuration = files.configuration();
-      if (configuration != null) {
-        takeMembers(configuration);
-      }
-      Path snapshot = files.snapshot();
-      if (snapshot != null) {
-        state = new SnapshotFile(seal).read(snapshot);
-        last = LogFiles.lastEntryOf(snapshot);
-      }
-      for (LogSegmentPath segment : files.segments()) {
-        LogFiles.read(segment, this::apply);
-      }
+      replay(LogFiles.of(group));
     } catch (OverlappingFileLockException ownProcess) {
       throw running();
+    }
+  }
+
+  private void replay(LogFiles files) throws IOException {
+    LogEntryProto configuration = files.configuration();
+    if (configuration != null) {
+      takeMembers(configuration);
+    }
+    Path snapshot = files.snapshot();
+    if (snapshot != null) {
+      state = new SnapshotFile(seal).read(snapshot);
+      last = LogFiles.lastEntryOf(snapshot);
+    }
+    for (LogSegmentPath segment : files.segments()) {
+      LogFiles.read(segment, this::apply);
     }
   }
 

@@ -8,6 +8,7 @@ import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.State;
+import io.swarm4j.store.View;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Chance;
@@ -34,9 +35,9 @@ import org.slf4j.LoggerFactory;
  * <p>This class owns the running Ratis server, the cipher, and the queue of proposals. Managers are
  * added and removed one at a time while the group keeps working.
  *
- * <p>All methods may be called on any thread. Only {@link #open} and {@link #close} block. Closing
- * takes up to a second, because it waits for Ratis's log writer to stop. Methods that need the
- * running server throw {@link UnavailableException} if the log is not open.
+ * <p>All methods may be called on any thread. Only {@link #open}, {@link #storedState} and {@link
+ * #close} block. Closing takes up to a second, because it waits for Ratis's log writer to stop.
+ * Methods that need the running server throw {@link UnavailableException} if the log is not open.
  */
 public final class RaftLog implements ReplicatedLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
@@ -264,6 +265,20 @@ public final class RaftLog implements ReplicatedLog {
    */
   public synchronized Optional<String> trouble() {
     return node == null || closed ? Optional.empty() : node.trouble();
+  }
+
+  /**
+   * Reads the state that results from all entries on this member's disk, including entries that the
+   * member does not know to be committed. Use this state for a backup if {@link #barrier} fails,
+   * because a member that has started without a leader has delivered only its last snapshot. This
+   * method blocks.
+   *
+   * @return the state at the end of this member's log
+   * @throws SwarmException if the files are damaged, or were replaced during the read
+   * @since 0.7.0
+   */
+  public View storedState() {
+    return DiskState.readWhileRunning(options.directory(), seal.ring());
   }
 
   /** Returns the id of the leader, or an empty optional if this member knows of no leader. */

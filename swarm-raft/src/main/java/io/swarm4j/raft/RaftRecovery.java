@@ -114,7 +114,7 @@ public final class RaftRecovery {
 
   /**
    * Writes a backup of a state to a file, encrypted with the given key. An existing backup at that
-   * path is replaced atomically.
+   * path is replaced atomically, after the new file has been read back.
    *
    * @param key the encryption key, which {@link #readBackup} will require
    * @throws ConflictException if the path exists and is neither a backup nor an empty file
@@ -126,7 +126,7 @@ public final class RaftRecovery {
       if (Files.exists(file) && !mayBeReplaced(file)) {
         throw new ConflictException(file + " exists and is not a backup; choose another file");
       }
-      var unused = new SnapshotFile(sealOf(key)).write(temporary, state);
+      new SnapshotFile(sealOf(key)).writeAndReadBack(temporary, state);
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
       DirectorySync.sync(file.resolveSibling("."));
     } catch (IOException failed) {

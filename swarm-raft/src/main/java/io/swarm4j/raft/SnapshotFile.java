@@ -34,6 +34,24 @@ final class SnapshotFile {
   }
 
   /**
+   * Writes a state to a file, and checks that the file returns the same bytes. Deletes the file
+   * after a failure. The check does not decode the state, because a second copy might not fit in
+   * the heap.
+   */
+  void writeAndReadBack(Path file, View state) throws IOException {
+    try {
+      if (!write(file, state).equals(MD5FileUtil.computeMd5ForFile(file.toFile()))) {
+        throw new IOException("the disk has returned other bytes than were written");
+      }
+    } catch (IOException failed) {
+      if (Files.isRegularFile(file)) {
+        Files.delete(file);
+      }
+      throw failed;
+    }
+  }
+
+  /**
    * Reads a state from a file.
    *
    * @throws CorruptDataException if the file is truncated or damaged; the message gives the file

@@ -17,6 +17,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.node.NodeOperations.Preparation;
+import io.swarm4j.node.internal.Backups;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
 import io.swarm4j.node.internal.NodeLifecycle.State;
@@ -501,18 +502,37 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Writes this manager's copy of the swarm's state to an encrypted backup file, while the node
-   * keeps running. See {@code docs/recovery.md} in the manual.
+   * Writes the swarm's state to an encrypted backup file, while the node keeps running. The backup
+   * holds every write that was confirmed before this call. If this manager finds no leader within
+   * 10 seconds, it backs up everything in its own log instead, and logs a warning. See {@code
+   * docs/recovery.md} in the manual.
    *
    * @param file the file to write; an earlier backup at this path is replaced
    * @return the newly generated key of the backup, which {@link SwarmNodeBuilder#restore} requires;
    *     keep it secret
-   * @throws ConflictException if the file exists and is not a backup
+   * @throws ConflictException if the file exists and is not a backup, or if there is no leader and
+   *     the file is newer than this manager's log
    * @throws UnavailableException if this node is not a manager of a swarm
    */
   public String backup(Path file) {
     host();
-    return Recovery.backup(Objects.requireNonNull(requireMember().manager()).view(), file);
+    return Backups.write(Objects.requireNonNull(requireMember().manager()), file, time());
+  }
+
+  /**
+   * Describes a backup without restoring it. The text gives the backup's time, swarm, revision and
+   * numbers of objects. Its last line begins with {@code Warning:} if the backup may lack confirmed
+   * writes.
+   *
+   * @param file the backup file
+   * @param key the key with which to check the whole file, or null to read only the file's summary.
+   *     A backup from before version 0.7.0 has no summary
+   * @return several lines of text for an operator
+   * @throws io.swarm4j.model.SwarmException if the file is missing or damaged, or the key is wrong
+   * @since 0.7.0
+   */
+  public static String describeBackup(Path file, @Nullable String key) {
+    return Backups.describe(file, key);
   }
 
   private SwarmSecurity security() {

@@ -714,7 +714,8 @@ public final class SwarmNodeBuilder {
    * @param file the file to write; an earlier backup at this path is replaced
    * @return the newly generated key of the backup, which {@link #restore} requires; keep it secret
    * @throws io.swarm4j.model.NotFoundException if the data directory does not belong to a manager
-   * @throws ConflictException if the file exists and is not a backup
+   * @throws ConflictException if the file exists and is not a backup, or is newer than the log of
+   *     this manager
    */
   public String backup(Path file) {
     return recovery().backup(file);

@@ -350,6 +350,10 @@ public final class ManagerPart implements AutoCloseable {
     return manager;
   }
 
+  public ManagerGroup group() {
+    return group;
+  }
+
   ManagerAssembly assembly() {
     return assembly;
   }

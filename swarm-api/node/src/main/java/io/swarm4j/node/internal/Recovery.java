@@ -75,14 +75,8 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
   }
 
   public String backup(Path file) {
-    return backup(plan().state(), file);
-  }
-
-  /** Writes the state to a backup file that is encrypted with a new key, and returns that key. */
-  public static String backup(View state, Path file) {
-    UnlockKey key = UnlockKey.create(Chance.secure());
-    RaftRecovery.backup(state, file, key);
-    return key.text();
+    RecoveryPlan plan = plan();
+    return Backups.write(plan.state(), plan.givenUp().isEmpty(), settings.time().now(), file);
   }
 
   /**
@@ -93,6 +87,13 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
     View state = RaftRecovery.readBackup(file, UnlockKey.parse(key));
     Cluster cluster = state.cluster();
     Authority authority = cluster.authority();
+    if (state.revision() == 0) {
+      throw new ConflictException(
+          file
+              + " is an empty backup, which a manager before version 0.7.0 could write when it had"
+              + " restarted without a majority; use another backup, or back up the data directory of"
+              + " a stopped manager");
+    }
     if (authority == null) {
       throw new ConflictException(
           file

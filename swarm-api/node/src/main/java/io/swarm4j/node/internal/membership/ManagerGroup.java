@@ -26,6 +26,7 @@ import io.swarm4j.raft.RaftTiming;
 import io.swarm4j.raft.RaftTransport;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.State;
+import io.swarm4j.store.View;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.UnlockKey;
@@ -260,6 +261,16 @@ public final class ManagerGroup {
 
   public Log log() {
     return log;
+  }
+
+  /** Returns the id of the Raft group. A restore or a forced new cluster creates another group. */
+  public String groupId() {
+    return log.group().toString();
+  }
+
+  /** Reads the state at the end of this manager's log from disk. */
+  public View storedState() {
+    return log.storedState();
   }
 
   /** Returns the reason why this manager temporarily cannot write its log, or empty if it can. */
