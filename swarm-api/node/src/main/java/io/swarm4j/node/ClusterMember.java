@@ -45,6 +45,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.Claim;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Greeting;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Reply;
 import io.swarm4j.node.internal.rpc.NodeServer;
+import io.swarm4j.raft.RaftLog;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.time.Chance;
@@ -57,6 +58,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -127,6 +129,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
 
   private volatile @Nullable NodeIdentity identity;
   private volatile boolean closing;
+
+  /** The Raft group on this member's disk while the node is stopped, or an empty string. */
+  private volatile String storedGroup = "";
 
   /**
    * A temporary server that answers the other cluster members on this node's port while this node
@@ -199,7 +204,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
    *     directory
    */
   void start(boolean recovered) {
-    if (recovered) {
+    if (recovered || mayBeVoter()) {
       file.save(Phase.FORMED, members);
     } else if (file.phase() == Phase.ENTERING) {
       node.discard();
@@ -212,8 +217,21 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       return;
     }
     identity = memory == null ? null : checked(directory.credentials().identity());
+    storedGroup = readGroup();
     listen();
     startFormation();
+  }
+
+  private String readGroup() {
+    return RaftLog.groupIn(directory.log()).map(UUID::toString).orElse("");
+  }
+
+  /**
+   * Checks whether an interrupted join has got so far that a formed swarm may need this member's
+   * vote. The member then resumes from its log, and asks the leader again to add it.
+   */
+  private boolean mayBeVoter() {
+    return file.joinsFormedSwarm() && directory.hasLogEntries() && directory.hasMembership();
   }
 
   private NodeIdentity checked(NodeIdentity own) {
@@ -236,7 +254,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
    * run. The node therefore contacts those members before it resumes such a swarm.
    */
   private boolean belongsToConfiguredMembers(Memory memory) {
-    return file.hasList(members)
+    return file.hasSameCluster(members)
         || memory.managers().stream().filter(members.entries()::contains).count()
             >= members.majority();
   }
@@ -266,6 +284,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     ManagerPart part = manager();
     if (part != null) {
       problems.removeAll(part.misplacedPeers()); // The search for peers logs these problems.
+      problems.removeAll(part.rivals().conflicts());
     }
     problems.addAll(warnings());
     lasting.update(problems, loop.nanoTime()).forEach(this::warn);
@@ -298,7 +317,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     NodeIdentity own = identity;
     return (resizing == null || own == null)
         ? formation.isAcceptedByLeader()
-        : !resizing.isShrinking(own.node());
+        : resizing.hasBeenAdded(own.node()) && !resizing.isShrinking(own.node());
   }
 
   /**
@@ -325,6 +344,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   private void continueAfterResume() {
+    storedGroup = "";
     if (phase == Phase.FORMED) {
       markFormed();
     }
@@ -379,7 +399,16 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     Phase now = phase;
     NodeIdentity own = identity;
     String swarm = own == null ? "" : own.cluster().toString();
-    return new Standing(instance, members, now, swarm, activity(), false);
+    ManagerPart part = manager();
+    return new Standing(
+        instance,
+        members,
+        now,
+        swarm,
+        activity(),
+        false,
+        part == null ? storedGroup : part.group().groupId(),
+        part == null ? 0 : part.group().voters().size());
   }
 
   private Activity activity() {
@@ -464,6 +493,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
         () -> {
           LOG.info("no member of {} has stored state, so this member creates the swarm", members);
           enterSwarm(
+              false,
               () ->
                   node.create(
                       at(ownAddress), settings.cluster(), Availability.ACTIVE, this::prepare));
@@ -485,9 +515,11 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
                     + leader
                     + " has a free manager position for this member");
           }
+          boolean formed = reply.standing().phase() == Phase.FORMED;
           enterSwarm(
+              formed,
               () -> node.join(at(ownAddress), Joining.Result.of(pair, admission), this::prepare));
-          if (reply.standing().phase() == Phase.FORMED) {
+          if (formed) {
             confirmFormation();
           }
         });
@@ -505,10 +537,17 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   /**
    * Runs {@code entry}, which creates or joins the swarm. Beforehand, this method saves the phase
    * {@code ENTERING} to disk. If the process restarts before {@code entry} has succeeded, that
-   * marker makes it start over with an empty data directory.
+   * marker makes it start over with an empty data directory, unless it {@linkplain #mayBeVoter may
+   * be a voter}.
+   *
+   * @param formed whether the swarm has already finished forming
    */
-  private void enterSwarm(Runnable entry) {
-    file.save(Phase.ENTERING, members);
+  private void enterSwarm(boolean formed, Runnable entry) {
+    if (formed) {
+      file.saveJoinOfFormedSwarm(members);
+    } else {
+      file.save(Phase.ENTERING, members);
+    }
     phase = Phase.ENTERING;
     try {
       stopListening();
@@ -516,7 +555,14 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       file.save(Phase.FORMING, members);
       phase = Phase.FORMING;
     } catch (RuntimeException failed) {
-      if (!closing) {
+      if (!closing && mayBeVoter()) {
+        // Formation confirms the node if it runs, and otherwise resumes it.
+        storedGroup = readGroup();
+        phase = Phase.FORMING;
+        if (member() == null) {
+          listen();
+        }
+      } else if (!closing) {
         resetToEmpty();
       }
       throw failed;
@@ -526,6 +572,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private void resetToEmpty() {
     phase = Phase.EMPTY;
     identity = null;
+    storedGroup = "";
     backend.use(null);
     node.discard();
     file.delete();
@@ -567,7 +614,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     return step(
         () -> {
           LOG.warn(
-              "this member discards its copy of the state and joins the cluster again: {}", why);
+              "this member moves its copy of the state aside and joins the cluster again: {}", why);
           file.save(Phase.ENTERING, members);
           resetToEmpty();
         });
@@ -639,8 +686,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       return part.joins().admit(list, claim).thenApply(admission -> new Reply(own, admission));
     }
     NodeId asker = greeting.node();
+    // A member before version 0.7.0 would delete its log even if it has a leader in another group.
     if (part == null
         || asker == null
+        || (caller.group().isEmpty() && caller.isLed())
         || !caller.swarm().equals(own.swarm())
         || !MemberReplacement.isReplaced(part.view(), asker)) {
       return CompletableFuture.completedFuture(new Reply(own, null));

@@ -198,8 +198,18 @@ final class NodeOperations {
                 }
               });
         },
-        directory::clear,
-        () -> Joining.withdraw(chosen, admitted));
+        () -> undoAdmission(chosen, admitted));
+  }
+
+  /** Undoes a failed join, unless the Raft group may already depend on this node's vote. */
+  private void undoAdmission(NodeSettings chosen, Joining.Result admitted) {
+    if (Joining.withdraw(chosen, admitted) || !directory.hasLogEntries()) {
+      directory.clear();
+    } else {
+      LOG.warn(
+          "this node keeps its log, because the swarm may already count it as a voter; it"
+              + " completes the join when it is started again");
+    }
   }
 
   private void saveIdentity(AddressSelection places, OwnCredentials own) {
@@ -320,12 +330,12 @@ final class NodeOperations {
     lifecycle.run(Operation.DISCARD, this::forgetMembership);
   }
 
-  /** Stops the node's components, if it has any, and deletes its membership from the disk. */
+  /** Stops the node's components, if it has any, and removes its membership from the disk. */
   private void forgetMembership(NodeLifecycle<MemberNode>.Transition transition) {
     MemberNode leaving = transition.member();
     Joining.await(transition.detach());
     Closeables.quietly(leaving);
-    directory.clear();
+    directory.retire();
   }
 
   /**
@@ -336,7 +346,7 @@ final class NodeOperations {
     try (NodeDirectory reopened = NodeDirectory.open(configuredSettings.directory())) {
       boolean found = restingState(reopened, null) != State.NO_SWARM;
       if (found) {
-        reopened.clear();
+        reopened.retire();
       }
       return found;
     }

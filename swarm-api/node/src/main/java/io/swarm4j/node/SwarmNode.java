@@ -302,8 +302,8 @@ public final class SwarmNode implements AutoCloseable {
    * Leaves the swarm. This stops the node's tasks, notifies the managers, and deletes the
    * membership from the data directory.
    *
-   * @param force whether to leave even if this node is a manager; if the last manager leaves, the
-   *     swarm's state is lost
+   * @param force whether to leave even if this node is a manager; a manager moves its log to the
+   *     folder {@code former-states}, and the swarm ends with its last manager
    * @throws UnavailableException if this node is not in a swarm, or if it is a manager and {@code
    *     force} is false
    * @throws ConflictException if this node has a configured list of members
@@ -335,8 +335,11 @@ public final class SwarmNode implements AutoCloseable {
    * the only manager.
    */
   void takeOver() {
-    Recovery.takeOver(
-        Objects.requireNonNull(requireMember().manager()), host(), configuredSettings);
+    ManagerPart part = requireMember().manager();
+    if (part != null && part.group().isOnlyMember()) {
+      Recovery.takeOver(part, host(), configuredSettings);
+    }
+    directory.endRecovery();
   }
 
   private Host host() {
@@ -498,6 +501,9 @@ public final class SwarmNode implements AutoCloseable {
     } else {
       operations.unlock(key, Preparation.NONE);
       membership.complete(null);
+    }
+    if (Recovery.awaitsTakeOver(directory)) {
+      takeOver();
     }
   }
 
@@ -689,8 +695,9 @@ public final class SwarmNode implements AutoCloseable {
 
   /**
    * Returns the problems of a swarm that still works. A manager reports each peer at whose address
-   * another node answers. A member of a cluster also reports too few live voters to survive a
-   * restart. The node also logs these problems if they last.
+   * another node answers, and a restored copy of its swarm that runs beside the original. A member
+   * of a cluster also reports too few live voters to survive a restart. The node also logs these
+   * problems if they last.
    *
    * @return a description of each problem, or an empty list if there is none
    * @since 0.6.0
@@ -702,6 +709,7 @@ public final class SwarmNode implements AutoCloseable {
     ManagerPart part = present == null ? null : present.manager();
     if (part != null && !part.isLeaderless()) {
       found.addAll(part.misplacedPeers());
+      found.addAll(part.rivals().conflicts());
     }
     return found;
   }

@@ -600,10 +600,7 @@ public final class SwarmNodeBuilder {
    * @throws SwarmException if the data directory cannot be used or its content is damaged
    */
   public SwarmNode start() {
-    return start(false);
-  }
 
-  private SwarmNode start(boolean recovered) {
     ArtifactVersions.check();
     Check.of("SwarmNode")
         .that(
@@ -631,14 +628,18 @@ public final class SwarmNodeBuilder {
     SwarmNode node =
         Closeables.startOrUndo(() -> new SwarmNode(settings, opened, seeds), opened::close);
     try {
+      boolean recovered = Recovery.awaitsTakeOver(opened);
       if (members != null) {
         node.form(members, secrets, clusterId, recovered);
-        return node;
+      } else {
+        new FormationFile(directory).delete();
+        node.resume();
+        if (!node.isMember()) {
+          node.warmUp();
+        }
       }
-      new FormationFile(directory).delete();
-      node.resume();
-      if (!node.isMember()) {
-        node.warmUp();
+      if (recovered && node.isMember()) {
+        node.takeOver();
       }
       return node;
     } catch (Throwable failed) {
@@ -704,7 +705,7 @@ public final class SwarmNodeBuilder {
    */
   public SwarmNode forceNewCluster(RecoveryPlan plan) {
     recovery().forceNewCluster(plan);
-    return takeOver(start(true));
+    return start();
   }
 
   /**
@@ -729,26 +730,24 @@ public final class SwarmNodeBuilder {
    * @param key the key that was returned when the backup was written
    * @return the running node, which the caller must close
    * @throws io.swarm4j.model.NotFoundException if the file does not exist
-   * @throws ConflictException if the data directory already holds a node, or if the backup is that
-   *     of an embedded swarm
+   * @throws ConflictException if the data directory already holds a node, if the configured members
+   *     still run the swarm and have a leader, or if the backup is that of an embedded swarm
    * @throws SwarmException if the backup is damaged or the key is wrong
    */
   public SwarmNode restore(Path file, String key) {
-    recovery().restore(file, key);
-    return takeOver(start(true));
+    Recovery recovery = recovery();
+    recovery.restore(
+        file,
+        key,
+        swarm -> {
+          if (members != null && !secrets.isEmpty()) {
+            RestoreCheck.requireNoWorkingCluster(swarm, members, secrets, recovery.settings());
+          }
+        });
+    return start();
   }
 
   private Recovery recovery() {
     return new Recovery(settings(), unlockKey);
-  }
-
-  private static SwarmNode takeOver(SwarmNode node) {
-    try {
-      node.takeOver();
-      return node;
-    } catch (Throwable failed) {
-      Closeables.undoAfter(failed, node::close);
-      throw failed;
-    }
   }
 }

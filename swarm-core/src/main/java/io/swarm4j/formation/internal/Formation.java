@@ -136,7 +136,7 @@ public final class Formation {
     /** Starts the local manager from the state on its disk. */
     CompletionStage<?> resume();
 
-    /** Stops the local manager and deletes its data from disk. */
+    /** Stops the local manager and moves its data aside. */
     CompletionStage<?> discard(String why);
 
     /**

@@ -137,6 +137,12 @@ public record Resizing(State state, MemberList members) {
         .orElse(null);
   }
 
+  /** Checks whether the leader has added a member to the Raft group, and recorded its address. */
+  public boolean hasBeenAdded(NodeId member) {
+    Node node = state.node(member);
+    return node != null && node.manager() != null && !node.manager().raft().isEmpty();
+  }
+
   /**
    * Checks whether voters have yet to be removed, according to the replica of the given member. A
    * rolling update waits for that before it stops the next member.

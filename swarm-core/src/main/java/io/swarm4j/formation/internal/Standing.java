@@ -1,5 +1,7 @@
 package io.swarm4j.formation.internal;
 
+import io.swarm4j.model.SinceLevel;
+
 /**
  * The status with which a member answers when another member polls it during cluster formation.
  *
@@ -10,6 +12,9 @@ package io.swarm4j.formation.internal;
  *     has no state
  * @param hasReplacedAsker whether the polling member no longer belongs to its swarm. This is true
  *     only if the answering member leads that swarm and has confirmed the fact with a quorum
+ * @param group the id of the Raft group whose log the answering member has. The id is empty if the
+ *     member has no log, or runs a version before 0.7.0
+ * @param voters the number of voters in that log, or 0 if the number is unknown
  */
 public record Standing(
     long instance,
@@ -17,7 +22,24 @@ public record Standing(
     Phase phase,
     String swarm,
     Activity activity,
-    boolean hasReplacedAsker) {
+    boolean hasReplacedAsker,
+    @SinceLevel(value = 7, instead = SinceLevel.NOTHING) String group,
+    @SinceLevel(value = 7, instead = SinceLevel.NOTHING) int voters) {
+
+  public Standing {
+    group = group == null ? "" : group;
+  }
+
+  /** Creates the status of a member whose Raft group is unknown. */
+  public Standing(
+      long instance,
+      MemberList members,
+      Phase phase,
+      String swarm,
+      Activity activity,
+      boolean hasReplacedAsker) {
+    this(instance, members, phase, swarm, activity, hasReplacedAsker, "", 0);
+  }
 
   /** The progress of a member in cluster formation, as recorded on its disk. */
   public enum Phase {
@@ -25,7 +47,7 @@ public record Standing(
     EMPTY,
     /**
      * The member is founding or joining a swarm. If it restarts now, it begins again with an empty
-     * disk.
+     * disk, unless a formed swarm may already count it as a voter.
      */
     ENTERING,
     /**
@@ -48,7 +70,25 @@ public record Standing(
     LEADING
   }
 
-  boolean isLed() {
+  /** Checks whether another member has the same swarm in another Raft group, as after a restore. */
+  boolean isRivalOf(Standing other) {
+    return swarm.equals(other.swarm)
+        && !group.isEmpty()
+        && !other.group.isEmpty()
+        && !group.equals(other.group);
+  }
+
+  /** Returns the message for the operator about the named managers of another Raft group. */
+  public static String describeRival(String managers) {
+    return "there is a second swarm with the same id, which includes "
+        + managers
+        + ". One of the two was restored from a backup or recovered by force, and both keep their"
+        + " data. To end the conflict, stop the managers of the unwanted swarm, move their data"
+        + " directories aside, and let them join again";
+  }
+
+  /** Checks whether the member leads its swarm or follows a leader. */
+  public boolean isLed() {
     return activity == Activity.FOLLOWING || activity == Activity.LEADING;
   }
 
@@ -62,6 +102,6 @@ public record Standing(
    * requested the status that it no longer belongs to the swarm.
    */
   public Standing replacingAsker() {
-    return new Standing(instance, members, phase, swarm, activity, true);
+    return new Standing(instance, members, phase, swarm, activity, true, group, voters);
   }
 }

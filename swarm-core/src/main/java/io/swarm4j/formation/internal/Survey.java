@@ -55,7 +55,7 @@ record Survey(
 
   /**
    * Returns the address of the leader that a member with an empty disk should join. Returns null if
-   * there is no leader, or if there are leaders of several swarms.
+   * there is no leader, or if there are leaders of several swarms or Raft groups.
    *
    * <p>A swarm whose initial formation has finished is preferred. An unfinished swarm is considered
    * only if all members have responded and none of them belongs to a finished swarm.
@@ -71,7 +71,10 @@ record Survey(
                 && (!formed || isFormed(each.swarm()))
                 && (required.isEmpty() || required.equals(each.swarm()));
     long swarms = answers.values().stream().filter(leads).map(Standing::swarm).distinct().count();
-    return swarms == 1 ? first(leads.and(Standing::holdsState).and(this::hasFittingList)) : null;
+    boolean rivals = first(leads.and(one -> first(leads.and(one::isRivalOf)) != null)) != null;
+    return swarms == 1 && !rivals
+        ? first(leads.and(Standing::holdsState).and(this::hasFittingList))
+        : null;
   }
 
   /** Checks whether any member reports that the given swarm has finished forming. */
@@ -93,16 +96,45 @@ record Survey(
 
   /**
    * Checks whether the local member may start its manager from the swarm state on its disk. It may
-   * do so if a majority of the members have the same swarm's state on their disks. It may also do
-   * so if all members have responded and none of them has the state of another swarm.
+   * do so if a majority of the members have the same swarm's state on their disks. If no member has
+   * reported another swarm, it is enough that all members have responded, or that one other member
+   * has the same state. The stored voters can be fewer than the configured members, and Raft counts
+   * their majority itself.
    */
   boolean mayResume() {
     return holders() >= own.members().majority()
-        || (isComplete() && first(this::isForeign) == null);
+        || ((isComplete() || holders() > 1) && first(this::isForeign) == null);
   }
 
+  /** Checks whether the local member must give up its state, because a leader has replaced it. */
   boolean isReplaced() {
-    return first(each -> each.hasReplacedAsker() && each.swarm().equals(own.swarm())) != null;
+    return first(each -> each.hasReplacedAsker() && each.swarm().equals(own.swarm()) && obeys(each))
+        != null;
+  }
+
+  /**
+   * Checks whether a leader may tell the local member that it was replaced. The leader of the
+   * member's own Raft group always may. The leader of another group may do so only if a majority of
+   * the members has joined that group, and too few members remain for a majority in the local
+   * member's group.
+   */
+  private boolean obeys(Standing leader) {
+    if (!own.group().isEmpty() && own.group().equals(leader.group())) {
+      return true;
+    }
+    if (own.isLed()
+        || first(
+                each ->
+                    hasOwnState(each)
+                        && each.activity() == Activity.LEADING
+                        && !each.hasReplacedAsker())
+            != null) {
+      return false;
+    }
+    return !own.isRivalOf(leader)
+        || (isComplete()
+            && holders() <= own.voters() / 2
+            && count(each -> each.group().equals(leader.group())) >= own.members().majority());
   }
 
   /**
@@ -141,12 +173,14 @@ record Survey(
                     + " directory or an empty one");
           }
         });
+    rivals(any -> true).ifPresent(found::add);
     return found;
   }
 
   /**
    * Returns a warning if the cluster has split into two swarms. That is the case if a majority of
-   * the configured members report a swarm id other than this member's.
+   * the configured members report a swarm id other than this member's, or if another Raft group of
+   * the same swarm has a leader.
    */
   Optional<String> secondSwarm() {
     Map<String, List<String>> others = new TreeMap<>();
@@ -168,7 +202,23 @@ record Survey(
                     + other.getKey()
                     + "; stop the members of the unwanted swarm, and configure the id of the"
                     + " remaining swarm as the cluster id")
-        .findFirst();
+        .findFirst()
+        .or(() -> rivals(Standing::isLed));
+  }
+
+  /**
+   * Describes the selected members that are in another Raft group than the local or first member.
+   */
+  private Optional<String> rivals(Predicate<Standing> selected) {
+    String holder = first(Standing::holdsState);
+    Standing reference = own.holdsState() || holder == null ? own : answer(holder);
+    List<String> addresses =
+        answers.keySet().stream()
+            .filter(each -> reference.isRivalOf(answer(each)) && selected.test(answer(each)))
+            .toList();
+    return addresses.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Standing.describeRival("the members at " + addresses));
   }
 
   /** Returns messages that explain what the local member is waiting for, and why. */
@@ -210,7 +260,8 @@ record Survey(
               + answers.keySet()
               + " belongs to the configured cluster "
               + required
-              + "; point the addresses at a member of that cluster, or restore a backup; to create"
+              + "; point the addresses at a member of that cluster, or restore a backup if all"
+              + " its members are lost; to create"
               + " a new cluster, remove the cluster id from the configuration");
     }
     String lost = lostMajority();
@@ -234,7 +285,7 @@ record Survey(
             + swarm
             + " has no quorum, because "
             + String.join(" and ", without)
-            + " have none of its data; restore their data directories, or recover "
+            + " have none of its data; put their current data directories back, or recover "
             + holder
             + " with forceNewCluster; if the data directory of that member belongs to another"
             + " cluster, empty the directory";
@@ -246,7 +297,11 @@ record Survey(
   }
 
   private long instances() {
-    return answers.values().stream().map(Standing::instance).distinct().count();
+    return count(any -> true);
+  }
+
+  private long count(Predicate<Standing> test) {
+    return answers.values().stream().filter(test).map(Standing::instance).distinct().count();
   }
 
   /**
@@ -254,15 +309,15 @@ record Survey(
    * member.
    */
   private long holders() {
-    return answers.values().stream()
-        .filter(each -> each.holdsState() && each.swarm().equals(own.swarm()))
-        .map(Standing::instance)
-        .distinct()
-        .count();
+    return count(this::hasOwnState);
+  }
+
+  private boolean hasOwnState(Standing other) {
+    return other.holdsState() && other.swarm().equals(own.swarm()) && !own.isRivalOf(other);
   }
 
   private boolean isForeign(Standing other) {
-    return other.holdsState() && !other.swarm().equals(own.swarm());
+    return other.holdsState() && !hasOwnState(other);
   }
 
   private boolean hasOwnList(Standing other) {

@@ -166,4 +166,56 @@ class SurveyTest {
     assertThat(survey(own, empty(2), empty(3)).mayResume()).isTrue();
     assertThat(survey(own, member(2, FORMED, "s", STOPPED), null).mayResume()).isTrue();
   }
+
+  private Standing inGroup(long instance, String group, int voters, Activity activity) {
+    return new Standing(instance, members, FORMED, "s", activity, false, group, voters);
+  }
+
+  @Test
+  void restoredLeaderReplacesNoMemberOfAGroupThatCanStillWork() {
+    Standing restored = inGroup(3, "new", 1, LEADING).replacingAsker();
+    for (Activity activity : Activity.values()) {
+      for (Standing second : new Standing[] {null, empty(2), inGroup(2, "old", 3, LEADERLESS)}) {
+        Survey survey = survey(inGroup(1, "old", 3, activity), second, restored);
+        assertThat(survey.isReplaced()).isFalse();
+        assertThat(survey.conflicts().toString()).contains("second swarm", "[c]");
+        assertThat(survey.secondSwarm()).isPresent();
+      }
+    }
+  }
+
+  @Test
+  void onlyAMemberThatIsLeftWithoutAMajorityJoinsTheOtherGroup() {
+    Standing leader = inGroup(2, "new", 2, LEADING).replacingAsker();
+    Standing follower = inGroup(3, "new", 2, FOLLOWING);
+    assertThat(survey(inGroup(1, "old", 3, LEADERLESS), leader, follower).isReplaced()).isTrue();
+    assertThat(survey(inGroup(1, "old", 1, LEADERLESS), leader, follower).isReplaced()).isFalse();
+    assertThat(survey(inGroup(1, "old", 3, FOLLOWING), leader, follower).isReplaced()).isFalse();
+    assertThat(survey(inGroup(1, "old", 3, LEADERLESS), leader, follower, null).isReplaced())
+        .isFalse();
+  }
+
+  @Test
+  void leaderOfAnEarlierVersionReplacesOnlyAMemberThatHasNoOtherLeader() {
+    Standing earlier = member(3, FORMED, "s", LEADING).replacingAsker();
+    Standing own = inGroup(1, "old", 3, LEADERLESS);
+    assertThat(survey(own, null, earlier).isReplaced()).isTrue();
+    assertThat(survey(own, inGroup(2, "old", 3, LEADING), earlier).isReplaced()).isFalse();
+    assertThat(survey(inGroup(1, "old", 3, FOLLOWING), null, earlier).isReplaced()).isFalse();
+  }
+
+  @Test
+  void emptyMemberJoinsNeitherOfTwoGroupsThatHaveLeaders() {
+    Survey survey = survey(empty(1), inGroup(2, "old", 3, LEADING), inGroup(3, "new", 1, LEADING));
+    assertThat(survey.leaderToJoin()).isNull();
+    assertThat(survey.obstacles().toString()).contains("second swarm");
+  }
+
+  @Test
+  void twoOfThreeVotersResumeUnderALongerList() {
+    members = MemberList.of(List.of("a", "b", "c", "d", "e", "f", "g"));
+    Standing own = inGroup(1, "old", 0, STOPPED);
+    assertThat(survey(own, inGroup(2, "old", 0, STOPPED), null, empty(4)).mayResume()).isTrue();
+    assertThat(survey(own, inGroup(2, "new", 0, STOPPED), null, empty(4)).mayResume()).isFalse();
+  }
 }

@@ -34,6 +34,7 @@ import io.swarm4j.node.internal.membership.FailoverSettings;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.node.internal.membership.ManagerGroup;
 import io.swarm4j.node.internal.membership.PeerSearch;
+import io.swarm4j.node.internal.membership.RivalGroups;
 import io.swarm4j.node.internal.networkstate.NetworkStatePublisher;
 import io.swarm4j.node.internal.pki.AutolockReconciler;
 import io.swarm4j.node.internal.pki.NodeTls;
@@ -112,6 +113,7 @@ public final class ManagerPart implements AutoCloseable {
   private final Manager manager;
   private final ManagerAssembly assembly;
   private final ReadBarrier reads;
+  private final RivalGroups rivals;
   private final LeaderCalls calls;
   private final EarlyCalls early;
   private final AutoCloseable peerAuthorization;
@@ -178,6 +180,7 @@ public final class ManagerPart implements AutoCloseable {
                   settings.placement(),
                   first));
       manager = assembly.manager();
+      rivals = new RivalGroups(group.groupId(), manager.loop());
       reads = new ReadBarrier(manager, this::barrier);
       early = new EarlyCalls(manager, () -> self.equals(group.leader()));
       peerAuthorization = group.authorizePeersWith(manager);
@@ -235,7 +238,8 @@ public final class ManagerPart implements AutoCloseable {
       KnownManagers known,
       @Nullable MeetService members) {
     PeerSearch peers =
-        new PeerSearch(client, known, group, this::ownAddresses, this::isLeaderless, this::view);
+        new PeerSearch(
+            client, known, group, rivals, this::ownAddresses, this::isLeaderless, this::view);
     AdmissionChain chain =
         resources.own(
             new AdmissionChain(MemberNode.engineOptions(settings, audit), network, manager.loop()));
@@ -352,6 +356,10 @@ public final class ManagerPart implements AutoCloseable {
 
   public ManagerGroup group() {
     return group;
+  }
+
+  public RivalGroups rivals() {
+    return rivals;
   }
 
   ManagerAssembly assembly() {
@@ -707,6 +715,11 @@ public final class ManagerPart implements AutoCloseable {
           ? Status.PERMISSION_DENIED.withDescription(
               "node " + caller.node() + " is a worker; only managers may do this")
           : null;
+    }
+
+    @Override
+    public @Nullable Status judgeGroup(NodeIdentity caller, String groupOfCaller) {
+      return rivals.rejection(caller.node(), groupOfCaller);
     }
 
     @Override

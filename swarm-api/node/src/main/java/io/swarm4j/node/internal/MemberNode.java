@@ -588,16 +588,18 @@ public final class MemberNode implements AutoCloseable {
    * there is none.
    */
   public List<String> troubles() {
+    ManagerPart part = manager();
     if (isRemoved()) {
-      return List.of(OwnTasks.REMOVED);
+      List<String> rivals = part == null ? List.of() : part.rivals().conflicts();
+      return Stream.concat(Stream.of(OwnTasks.REMOVED), rivals.stream()).toList();
     }
     List<String> found = new ArrayList<>(addressTroubles());
-    ManagerPart part = manager();
     if (part != null) {
       part.logTrouble().ifPresent(found::add);
       if (part.leader() == null) {
         found.add("no manager leads the swarm, as far as this manager knows");
         found.addAll(part.misplacedPeers());
+        found.addAll(part.rivals().conflicts());
       }
     }
     if (!agent.hasSession()) {
@@ -835,6 +837,7 @@ public final class MemberNode implements AutoCloseable {
         group.askForKeysBy(calls);
         Store store = part.manager().store();
         store.onLeadership(new ElectionNotice(store, agent::leaderElected, agent::keepsUsage));
+        client.require(part.rivals()::requiredFor);
         beforeListening.run();
         part.listen(connections, client, known, members);
         part.open();
@@ -843,13 +846,14 @@ public final class MemberNode implements AutoCloseable {
         return new RunningManager(
             part, new Host(engineOptions(), watchLoop, backend, backend, part.network()));
       } catch (Throwable failed) {
-        Closeables.undoAfter(failed, part::close);
+        Closeables.undoAfter(failed, part::close, () -> client.require(method -> null));
         throw failed;
       }
     }
 
     @Override
     public void followLeader() {
+      client.require(method -> null);
       watchLoop.execute(networkState::takeOver);
     }
   }

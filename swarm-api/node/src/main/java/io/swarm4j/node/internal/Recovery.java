@@ -4,6 +4,7 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.ClientAuthority;
 import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
@@ -14,6 +15,7 @@ import io.swarm4j.node.internal.config.NodeDirectory.Memory;
 import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.SwarmAuthority;
+import io.swarm4j.raft.RaftLog;
 import io.swarm4j.raft.RaftRecovery;
 import io.swarm4j.raft.RecoveryPlan;
 import io.swarm4j.security.NodeCredentials;
@@ -29,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,7 +71,9 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
   public void forceNewCluster(RecoveryPlan plan) {
     open(
         directory -> {
-          var unused = RaftRecovery.forceNewGroup(plan, vault(directory), settings.time());
+          KeyVault keys = vault(directory);
+          directory.beginRecovery(RaftLog.groupIn(directory.log()).orElse(plan.group()).toString());
+          var unused = RaftRecovery.forceNewGroup(plan, keys, settings.time());
           directory.update(memory -> memory.withRaft(memory.raft(), java.util.Map.of()));
           return directory;
         });
@@ -82,8 +87,10 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
   /**
    * Restores a backup into the empty data directory, which then belongs to a new manager with a new
    * node id.
+   *
+   * @param check receives the id of the backup's swarm before anything is written, and may throw
    */
-  public void restore(Path file, String key) {
+  public void restore(Path file, String key, Consumer<ClusterId> check) {
     View state = RaftRecovery.readBackup(file, UnlockKey.parse(key));
     Cluster cluster = state.cluster();
     Authority authority = cluster.authority();
@@ -112,11 +119,17 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
                 .issue(request, identity, cluster.spec().certificateExpiry());
     open(
         directory -> {
+          if (directory.hasPartialRestore()) {
+            directory.retire();
+          }
           if (directory.savedMembership() != null) {
             throw new ConflictException(
                 settings.directory()
-                    + " already contains the state of a node; restore into an empty directory");
+                    + " already contains the state of a node; restore into an empty directory, or"
+                    + " start the node without a restore to continue with its state");
           }
+          check.accept(cluster.id());
+          directory.beginRecovery("");
           RaftRecovery.restore(state, directory.log(), identity.node().toString(), settings.time());
           directory.save(
               new NodeCredentials(pair.getPrivate(), chain, SwarmAuthority.trust(authority)));
@@ -136,6 +149,24 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
           "The backup holds {} client certificates. Any that were revoked after the backup are valid again. Check them with swarm4j certificate ls, and revoke them before you open the API port.",
           certificates);
     }
+  }
+
+  /**
+   * Checks whether a recovery has created its new Raft group, but has not finished {@link
+   * #takeOver}.
+   */
+  public static boolean awaitsTakeOver(NodeDirectory directory) {
+    String former = directory.unfinishedRecovery();
+    if (former == null || directory.savedMembership() == null) {
+      return false;
+    }
+    if (RaftLog.groupIn(directory.log())
+        .filter(group -> !group.toString().equals(former))
+        .isPresent()) {
+      return true;
+    }
+    directory.endRecovery(); // The recovery has stopped before it changed anything.
+    return false;
   }
 
   /**

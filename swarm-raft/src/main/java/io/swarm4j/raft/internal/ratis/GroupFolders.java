@@ -2,6 +2,8 @@ package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.store.internal.DirectorySync;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +46,20 @@ public final class GroupFolders {
    */
   public static boolean hasLeft(Path directory, UUID group) {
     return Files.exists(directory.resolve(group + SUPERSEDED));
+  }
+
+  /** Checks whether a manager's directory contains a log segment or a snapshot of any group. */
+  public static boolean holdsEntries(Path directory) throws IOException {
+    if (Files.notExists(directory)) {
+      return false;
+    }
+    try (Stream<Path> files = Files.walk(directory, 3, FileVisitOption.FOLLOW_LINKS)) {
+      return files
+          .map(file -> String.valueOf(file.getFileName()))
+          .anyMatch(name -> name.startsWith("log_") || name.startsWith("snapshot."));
+    } catch (UncheckedIOException unreadable) {
+      throw unreadable.getCause();
+    }
   }
 
   /** Returns whether Ratis would treat the path as the directory of a Raft group. */

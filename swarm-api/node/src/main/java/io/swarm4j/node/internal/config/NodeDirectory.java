@@ -3,12 +3,14 @@ package io.swarm4j.node.internal.config;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.assembly.DataDirectories;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.Trust;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.file.DirectoryLock;
 import io.swarm4j.store.file.StorageException;
+import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.internal.TextChecksum;
 import io.swarm4j.store.seal.FileErrors;
@@ -60,6 +62,12 @@ public final class NodeDirectory implements AutoCloseable {
   private static final String DRAINED = "drained";
   private static final String NETWORK = "network-state";
   private static final String LOG = "raft";
+  private static final String RECOVERING = "recovery-in-progress";
+
+  /** The advice for a node whose files cannot be used. A restore would split a working swarm. */
+  private static final String REJOIN =
+      "move the data directory aside and let the node join again. If the other managers have no"
+          + " majority, or there are none, see docs/recovery.md";
 
   /** Matches a PEM block that contains the node's private key, encrypted with an unlock key. */
   private static final Pattern SEALED =
@@ -130,7 +138,14 @@ public final class NodeDirectory implements AutoCloseable {
   public static NodeDirectory open(Path path) {
     try {
       Files.createDirectories(path);
-      return new NodeDirectory(path, DirectoryLock.take(path));
+      NodeDirectory opened = new NodeDirectory(path, DirectoryLock.take(path));
+      try {
+        opened.formerStates().finish();
+      } catch (IOException failed) {
+        Closeables.quietly(opened);
+        throw failed;
+      }
+      return opened;
     } catch (IOException unwritable) {
       throw new StorageException(
           "cannot write in the data directory "
@@ -159,6 +174,52 @@ public final class NodeDirectory implements AutoCloseable {
       Closeables.quietly(opened);
       throw failed;
     }
+  }
+
+  private FormerStates formerStates() {
+    return new FormerStates(path, List.of(STATE, PLACES, CERTIFICATE, ROOTS, LOG));
+  }
+
+  /** Checks whether the node has stored any log entry, and may therefore count as a voter. */
+  public boolean hasLogEntries() {
+    try {
+      return GroupFolders.holdsEntries(log());
+    } catch (IOException unreadable) {
+      throw damaged(log(), unreadable);
+    }
+  }
+
+  /**
+   * Records that a restore or a forced new cluster has begun, until {@link #endRecovery} is called.
+   *
+   * @param formerGroup the Raft group that the manager leaves, or an empty string for a restore
+   */
+  public void beginRecovery(String formerGroup) {
+    replace(RECOVERING, formerGroup);
+  }
+
+  /** Returns the argument of {@link #beginRecovery}, or null if no recovery is unfinished. */
+  public @Nullable String unfinishedRecovery() {
+    Path file = path.resolve(RECOVERING);
+    try {
+      return Files.exists(file) ? read(file) : null;
+    } catch (IOException unreadable) {
+      throw damaged(file, unreadable);
+    }
+  }
+
+  /** Checks whether the directory has the file that makes the node a member of a swarm. */
+  public boolean hasMembership() {
+    return Files.exists(path.resolve(STATE));
+  }
+
+  /** Checks whether a restore has stopped before the directory held a whole node. */
+  public boolean hasPartialRestore() {
+    return Files.notExists(path.resolve(STATE)) && "".equals(unfinishedRecovery());
+  }
+
+  public void endRecovery() {
+    delete(RECOVERING);
   }
 
   public Path log() {
@@ -308,6 +369,10 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   private void requireNoRemains() {
+    if (hasPartialRestore()) {
+      throw new StorageException(
+          "the restore of a backup into " + path + " was interrupted; repeat the restore");
+    }
     for (String remains : List.of(CERTIFICATE, ROOTS, LOG)) {
       if (Files.exists(path.resolve(remains))) {
         throw new StorageException(
@@ -317,8 +382,9 @@ public final class NodeDirectory implements AutoCloseable {
                 + " but no "
                 + STATE
                 + ": if an init or a join was interrupted here, delete certificate.pem, roots.pem"
-                + " and raft, and repeat it; if files were lost, restore them from a backup; if"
-                + " that file belongs to your application, rename it");
+                + " and raft, and repeat it; if that file belongs to your application, rename it;"
+                + " if files were lost, "
+                + REJOIN);
       }
     }
     DataDirectories.requireNoState(path, STATE);
@@ -333,15 +399,11 @@ public final class NodeDirectory implements AutoCloseable {
    * @throws StorageException if the manager was alone, or if only a part of its log is missing
    */
   public void requireNoLostLog(boolean wasAlone) {
-    try (Stream<Path> files = Files.exists(log()) ? Files.list(log()) : Stream.empty()) {
-      if (wasAlone || files.anyMatch(Files::isDirectory)) {
-        throw new StorageException(
-            log()
-                + " is missing, or lacks the file member, although this node is a manager; restore"
-                + " it from a backup, or empty the data directory and let the node join again");
-      }
-    } catch (IOException unreadable) {
-      throw damaged(log(), unreadable);
+    if (wasAlone || hasLogEntries()) {
+      throw new StorageException(
+          log()
+              + " is missing, or lacks the file member, although this node is a manager; "
+              + REJOIN);
     }
   }
 
@@ -404,11 +466,7 @@ public final class NodeDirectory implements AutoCloseable {
 
   private static StorageException damaged(Path file, Exception cause) {
     return new StorageException(
-        file
-            + " cannot be read: "
-            + cause.getMessage()
-            + "; restore it from a backup, or empty the data directory and let the node join again",
-        cause);
+        file + " cannot be read: " + cause.getMessage() + "; " + REJOIN, cause);
   }
 
   public synchronized void save(NodeCredentials credentials) {
@@ -464,10 +522,16 @@ public final class NodeDirectory implements AutoCloseable {
   public void saveDrained(boolean drained) {
     if (drained) {
       replace(DRAINED, "");
-      return;
+    } else {
+      delete(DRAINED);
     }
+  }
+
+  private void delete(String name) {
     try {
-      Files.deleteIfExists(path.resolve(DRAINED));
+      if (Files.deleteIfExists(path.resolve(name))) {
+        DirectorySync.sync(path);
+      }
     } catch (IOException failed) {
       throw new StorageException(
           "cannot delete a file in " + path + ": " + FileErrors.reason(failed, path), failed);
@@ -491,7 +555,23 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /** Deletes the node's identity, addresses and log. The folder of the runtime is kept. */
+  /** Removes the node's membership. A log with entries is moved aside, together with its keys. */
+  public synchronized void retire() {
+    try {
+      if (hasLogEntries()) {
+        formerStates().add();
+      }
+    } catch (IOException failed) {
+      throw new StorageException(
+          "cannot move the log in " + path + " aside: " + FileErrors.reason(failed, path), failed);
+    }
+    clear();
+  }
+
+  /**
+   * Deletes the node's identity, addresses and log. The folder of the runtime is kept. Call {@link
+   * #retire} instead if the log could hold the only copy of a write.
+   */
   public synchronized void clear() {
     unlockKeys = List.of();
     try {
@@ -502,6 +582,7 @@ public final class NodeDirectory implements AutoCloseable {
       Files.deleteIfExists(path.resolve(ROOTS));
       Files.deleteIfExists(path.resolve(DRAINED));
       LocalFiles.deleteTree(log());
+      endRecovery();
     } catch (IOException failed) {
       throw new StorageException(
           "cannot empty the data directory " + path + ": " + FileErrors.reason(failed, path),

@@ -42,8 +42,29 @@ public record FormationFile(Path directory) {
     return members.toString().equals(read().getProperty("members"));
   }
 
+  /** Checks whether the saved list is {@code members}, or the same DNS name with another number. */
+  public boolean hasSameCluster(MemberList members) {
+    return hasList(members)
+        || (members.dns()
+            && read().getProperty("members", "").endsWith(" at " + members.entries().get(0)));
+  }
+
+  /** Checks whether the last save was that of {@link #saveJoinOfFormedSwarm}. */
+  public boolean joinsFormedSwarm() {
+    return read().containsKey("formed");
+  }
+
+  /** Saves the phase {@link Phase#ENTERING} for a swarm that is in use, and cannot be abandoned. */
+  public void saveJoinOfFormedSwarm(MemberList members) {
+    save(Phase.ENTERING, members, "formed=true\n");
+  }
+
   public void save(Phase phase, MemberList members) {
-    String text = "phase=" + phase + "\nmembers=" + members + "\n";
+    save(phase, members, "");
+  }
+
+  private void save(Phase phase, MemberList members, String more) {
+    String text = "phase=" + phase + "\nmembers=" + members + "\n" + more;
     try {
       SafeFile.write(file(), (TextChecksum.line(text) + text).getBytes(UTF_8));
     } catch (IOException failed) {

@@ -121,8 +121,10 @@ public final class Joining {
   /**
    * Asks the leader to remove a node that was admitted but could not complete its join. A failure
    * is only logged.
+   *
+   * @return whether the leader has confirmed the removal
    */
-  public static void withdraw(NodeSettings settings, Result joined) {
+  public static boolean withdraw(NodeSettings settings, Result joined) {
     LeaveRequest request = new LeaveRequest("node has failed to join");
     try {
       Done done =
@@ -133,11 +135,13 @@ public final class Joining {
               calls -> {},
               calls -> calls.call(NodeProtocol.LEAVE, request, TAKE_BACK_LIMIT));
       LOG.debug("the failed join was withdrawn at revision {}", done.revision());
+      return true;
     } catch (RuntimeException unheard) {
       LOG.warn(
           "no manager could be notified that this node failed to join; remove the node on a"
               + " manager: {}",
           unheard.getMessage());
+      return false;
     }
   }
 

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.membership;
 
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.KnownManagers;
@@ -36,14 +37,19 @@ public final class PeerSearch {
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
+  /** How many checks pass between two searches for a manager that may have joined a rival group. */
+  private static final int CHECKS_PER_RIVAL_SEARCH = 10;
+
   private final ManagerClient client;
   private final KnownManagers known;
   private final List<HostPort> remembered;
   private final ManagerGroup group;
+  private final RivalGroups rivals;
   private final Supplier<ManageRequest> own;
   private final BooleanSupplier leaderless;
   private final Supplier<View> states;
   private final Set<HostPort> calling = ConcurrentHashMap.newKeySet();
+  private int checks; // Accessed only on the loop.
 
   /**
    * Creates a search that calls no manager until {@link #start} is called.
@@ -56,6 +62,7 @@ public final class PeerSearch {
       ManagerClient client,
       KnownManagers known,
       ManagerGroup group,
+      RivalGroups rivals,
       Supplier<ManageRequest> own,
       BooleanSupplier leaderless,
       Supplier<View> states) {
@@ -66,6 +73,7 @@ public final class PeerSearch {
     // the known addresses with older ones, and the search must still try these.
     this.remembered = known.all();
     this.group = group;
+    this.rivals = rivals;
     this.own = own;
     this.leaderless = leaderless;
   }
@@ -83,10 +91,26 @@ public final class PeerSearch {
           start(loop, blocking);
           View state = states.get();
           group.logMisplacedPeers(state);
-          if (leaderless.getAsBoolean() || !group.misplacedPeers(state).isEmpty()) {
+          boolean led = !leaderless.getAsBoolean();
+          if (led) {
+            rivals.leaderSeen();
+          }
+          if (!led
+              || !group.misplacedPeers(state).isEmpty()
+              || (++checks % CHECKS_PER_RIVAL_SEARCH == 0 && hasUnreachableVoter(state))) {
             callAll(blocking);
           }
         });
+  }
+
+  private boolean hasUnreachableVoter(View state) {
+    for (String voter : group.voters()) {
+      Node node = state.node(NodeId.parse(voter));
+      if (node != null && node.manager() != null && !node.manager().reachable()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void callAll(Executor blocking) {
@@ -115,7 +139,9 @@ public final class PeerSearch {
         .whenComplete(
             (answer, failure) -> {
               calling.remove(address);
-              if (failure == null && leaderless.getAsBoolean()) {
+              if (failure != null) {
+                rivals.callFailed(address, failure);
+              } else if (leaderless.getAsBoolean()) {
                 answer.others().forEach(HostPort::parse);
                 known.refer(answer.others());
               }

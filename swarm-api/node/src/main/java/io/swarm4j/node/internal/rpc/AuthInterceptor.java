@@ -112,6 +112,14 @@ public final class AuthInterceptor implements ServerInterceptor {
     @Nullable Status broken();
 
     /**
+     * Returns the status with which to reject a manager of the given Raft group, or null to accept
+     * it.
+     */
+    default @Nullable Status judgeGroup(NodeIdentity manager, String group) {
+      return null;
+    }
+
+    /**
      * Returns the trailers that redirect a session to the leader, or null if this manager accepts
      * sessions itself.
      */
@@ -156,6 +164,14 @@ public final class AuthInterceptor implements ServerInterceptor {
       caller = identify(call);
     } catch (PermissionDeniedException unknown) {
       return refuse(call, Status.UNAUTHENTICATED.withDescription(unknown.getMessage()));
+    }
+    String group = headers.get(NodeProtocol.GROUP);
+    Status rival =
+        group == null || caller.role() != NodeRole.MANAGER
+            ? null
+            : membership.judgeGroup(caller, group);
+    if (rival != null) {
+      return refuse(call, rival);
     }
     boolean asManager = FOR_MANAGERS.contains(method);
     Status denied =

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
@@ -49,7 +50,14 @@ public final class ManagerClient implements AutoCloseable {
   private final ClientInterceptor versions;
   private final Set<ManagedChannel> channels = new LinkedHashSet<>();
   private final Map<Target, CachedChannel> kept = new HashMap<>();
+  private volatile RequiredGroup requiredGroup = method -> null;
   private boolean closed;
+
+  /** Selects the Raft group whose managers may answer a call. */
+  public interface RequiredGroup {
+    /** Returns the id of the group, or null if any manager of the swarm may answer. */
+    @Nullable String of(MethodDescriptor<?, ?> method);
+  }
 
   /**
    * The other end of a connection.
@@ -83,6 +91,26 @@ public final class ManagerClient implements AutoCloseable {
     headers.put(NodeProtocol.VERSIONS, spoken.toString());
     headers.put(NodeProtocol.INCARNATION, incarnation);
     this.versions = MetadataUtils.newAttachHeadersInterceptor(headers);
+  }
+
+  /** Makes all further calls name the Raft group that must answer them. */
+  public void require(RequiredGroup group) {
+    requiredGroup = group;
+  }
+
+  private final class GroupHeader implements ClientInterceptor {
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+      String group = requiredGroup.of(method);
+      if (group == null) {
+        return next.newCall(method, options);
+      }
+      Metadata headers = new Metadata();
+      headers.put(NodeProtocol.GROUP, group);
+      return MetadataUtils.newAttachHeadersInterceptor(headers)
+          .interceptCall(method, options, next);
+    }
   }
 
   /**
@@ -155,7 +183,7 @@ public final class ManagerClient implements AutoCloseable {
         .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
         .compressorRegistry(PaddedGzipCompressor.registry())
-        .intercept(versions)
+        .intercept(versions, new GroupHeader())
         .build();
   }
 

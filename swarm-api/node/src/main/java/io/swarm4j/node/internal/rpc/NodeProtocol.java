@@ -67,6 +67,12 @@ public final class NodeProtocol {
   public static final Metadata.Key<String> INCARNATION = text("swarm4j-incarnation");
 
   /**
+   * The Raft group of a calling manager. A manager before feature level 7 neither sends nor checks
+   * it.
+   */
+  static final Metadata.Key<String> GROUP = text("swarm4j-group");
+
+  /**
    * The header in which a reconnecting node sends the {@link StateChecksums} of its copy of the
    * network state. The leader then needs to send only the differences.
    */
@@ -90,7 +96,7 @@ public final class NodeProtocol {
       method("Renew", MethodType.UNARY, RenewRequest.class, Certified.class);
 
   /** Carries the session between a node's agent and the leader's dispatcher. */
-  static final MethodDescriptor<ToManager, FromManager> SESSION =
+  public static final MethodDescriptor<ToManager, FromManager> SESSION =
       method("Session", MethodType.BIDI_STREAMING, ToManager.class, FromManager.class);
 
   /**

@@ -744,7 +744,7 @@ class IntrudersTest {
     assertThatThrownBy(() -> nodes.builder("w1").start())
         .isInstanceOf(UnavailableException.class)
         .hasMessageContaining("certificate.pem")
-        .hasMessageContaining("restore it from a backup");
+        .hasMessageContaining("let the node join again");
   }
 
   private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
