@@ -21,8 +21,10 @@ import picocli.CommandLine.Option;
     description =
         "Runs three and then five processes of an application that has a singleton, 16 shards and a scheduled"
             + " job. It kills, pauses, disconnects and upgrades the processes, discards or"
-            + " copies their disks, and restarts them at each other's addresses. During a fault it also drains or removes a member, changes a"
-            + " clock or a setting, or restores a backup. Checks that no singleton or shard runs"
+            + " copies their disks, and restarts them at each other's addresses. It cuts their"
+            + " power, tears their logs, resizes the cluster and restores a backup on one member."
+            + " During a fault it also drains or removes a member, changes a"
+            + " clock or a setting, or takes or restores a backup. Checks that no singleton or shard runs"
             + " twice at once, that every shard gets a worker again, and that no scheduled run is"
             + " lost or duplicated.",
     exitCodeListHeading = "Exit codes:%n",
@@ -44,6 +46,13 @@ public final class ClusterFaultsCommand implements Callable<Integer> {
           "Time within which the work of a failed member should run elsewhere, from 2 to 60 seconds"
               + " (default: ${DEFAULT-VALUE}).")
   private int failover = 2;
+
+  @Option(
+      names = "--kinds",
+      split = ",",
+      paramLabel = "KIND",
+      description = "Kinds of faults to inject (default: all of ${COMPLETION-CANDIDATES}).")
+  private List<ClusterRun.Kind> kinds = List.of(ClusterRun.Kind.values());
 
   @Mixin private ClusterSizes sizes = new ClusterSizes();
 
@@ -71,7 +80,7 @@ public final class ClusterFaultsCommand implements Callable<Integer> {
       Path own = Files.createTempDirectory(directory, size + "-members");
       List<String> violations;
       try (ClusterRun run = new ClusterRun(own, size, seed, Duration.ofSeconds(failover), log)) {
-        violations = run.run(share);
+        violations = run.run(share, kinds);
       }
       if (!violations.isEmpty()) {
         violations.forEach(System.out::println);
@@ -82,7 +91,8 @@ public final class ClusterFaultsCommand implements Callable<Integer> {
     System.out.println(
         "passed: no singleton or shard ran twice at once, no shard stayed without a worker, no"
             + " scheduled run was lost or duplicated, no call ran twice, no interrupted write was"
-            + " applied late, no watch fell behind, and no minority confirmed a write");
+            + " applied late, no watch fell behind, no minority confirmed a write, and"
+            + " neither the cluster nor a backup lacked a confirmed write");
     new DataFolder(directory).close();
     return 0;
   }

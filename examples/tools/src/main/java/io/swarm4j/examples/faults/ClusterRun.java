@@ -2,7 +2,6 @@ package io.swarm4j.examples.faults;
 
 import io.swarm4j.examples.faults.FencedResource.Holder;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,9 +36,11 @@ final class ClusterRun implements AutoCloseable {
   private final MemberCluster cluster;
   private @Nullable Switchboard network;
   private @Nullable AddressFaults addresses;
+  private @Nullable RecoveryFaults recovery;
+  private @Nullable LoopDisks disks;
   private List<String> backup = List.of();
   private Instant backedUp = Instant.MIN;
-  private int lostDisks;
+
   private int takeovers;
   private int timely;
 
@@ -53,9 +54,15 @@ final class ClusterRun implements AutoCloseable {
     SWAPPED_ADDRESSES,
     ROTATED_ADDRESSES,
     REUSED_ADDRESS,
-    FOREIGN_ADDRESS;
+    FOREIGN_ADDRESS,
+    POWER_FAILURE,
+    TORN_TAILS,
+    MISSED_GROWTH,
+    BACKUP_WITHOUT_MAJORITY,
+    MISTAKEN_RESTORE;
 
-    boolean movesAddresses() {
+    /** Checks whether the fault is a sequence of steps on a private network, without an action. */
+    boolean isSequence() {
       return compareTo(SWAPPED_ADDRESSES) >= 0;
     }
   }
@@ -72,7 +79,8 @@ final class ClusterRun implements AutoCloseable {
     OTHER_FAILOVER,
     OTHER_SECRET,
     OTHER_LIST,
-    RESTORE
+    RESTORE,
+    BACKUP
   }
 
   ClusterRun(Path directory, int size, long seed, Duration failover, Consumer<String> log) {
@@ -100,47 +108,66 @@ final class ClusterRun implements AutoCloseable {
    * violations, or an empty list if there were none.
    */
   List<String> run(int faults) throws IOException, InterruptedException {
-    return run(faults, List.of(Action.values()));
+    return run(faults, List.of(Kind.values()));
   }
 
   /**
-   * Injects up to {@code faults} faults into the cluster, one after another. During each fault that
-   * changes no address, performs one action that is chosen at random from {@code actions}, such as
-   * draining a node. Returns the violated guarantees, or an empty list if there were none.
+   * Injects up to {@code faults} faults of the selected kinds, one after another. During each
+   * simple fault, performs a random action, such as draining a node. Returns the violated
+   * guarantees, or an empty list if there were none.
    */
-  List<String> run(int faults, List<Action> actions) throws IOException, InterruptedException {
-    List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
+  List<String> run(int faults, List<Kind> selected) throws IOException, InterruptedException {
+    List<Kind> kinds = new ArrayList<>(selected);
+    List<Action> actions = new ArrayList<>(List.of(Action.values()));
+    if (LoopDisks.isPossible()) {
+      disks = new LoopDisks(directory);
+    } else {
+      log.accept("skipping power failures and torn tails, because they need root and loop devices");
+      kinds.removeAll(List.of(Kind.POWER_FAILURE, Kind.TORN_TAILS));
+    }
     if (Switchboard.isPossible()) {
       network = new Switchboard();
       addresses = new AddressFaults(cluster.managers(), network, directory, random);
+      recovery = new RecoveryFaults(cluster, size, network, random);
     } else {
       log.accept(
-          "skipping partitions, copied disks and address changes, because they need root and iproute2");
-      kinds.removeIf(Kind::movesAddresses);
+          "skipping partitions, copied disks, address changes, resizing and the checks of"
+              + " backups, because they need root and iproute2");
+      kinds.removeIf(Kind::isSequence);
+      actions.remove(Action.BACKUP);
       kinds.removeAll(List.of(Kind.PARTITION, Kind.COPIED_DISK));
+    }
+    if (kinds.isEmpty()) {
+      return List.of("none of the faults " + selected + " is possible on this machine");
     }
     List<String> found = new ArrayList<>();
     try {
-      cluster.start(network);
+      cluster.start(network, disks);
       for (int done = 0; done < faults && cluster.violations().isEmpty(); done++) {
         if (done % kinds.size() == 0) {
           Collections.shuffle(kinds, random);
         }
         Kind kind = kinds.get(done % kinds.size());
         Action action =
-            kind.movesAddresses() ? Action.NOTHING : actions.get(random.nextInt(actions.size()));
+            kind.isSequence() ? Action.NOTHING : actions.get(random.nextInt(actions.size()));
         log.accept(done + 1 + ": " + strike(kind, action));
         cluster.awaitShares();
         cluster.awaitWatches();
+        cluster.requireNotes(1 + random.nextInt(size));
       }
       Instant end = Instant.now();
       cluster.await("the scheduled runs until " + end, () -> cluster.resource().hasRunSince(end));
-    } catch (IllegalStateException stuck) {
+    } catch (IllegalStateException | IOException stuck) {
       found.add(String.valueOf(stuck.getMessage()));
     }
     found.addAll(cluster.violations());
     log.accept(cluster.resource().report());
     log.accept(cluster.ledger().report());
+    log.accept(
+        cluster.notes().size()
+            + " notes were confirmed; "
+            + (recovery == null ? 0 : recovery.checkedBackups())
+            + " backups were restored beside the cluster and compared with them");
     log.accept(timely + " of " + takeovers + " takeovers were within the failover time");
     return found;
   }
@@ -170,9 +197,16 @@ final class ClusterRun implements AutoCloseable {
           case ROTATED_ADDRESSES -> Objects.requireNonNull(addresses).rotateAll();
           case REUSED_ADDRESS -> Objects.requireNonNull(addresses).reuse();
           case FOREIGN_ADDRESS -> Objects.requireNonNull(addresses).lendToAnotherSwarm(member);
+          case POWER_FAILURE, TORN_TAILS ->
+              Objects.requireNonNull(recovery)
+                  .cutPower(Objects.requireNonNull(disks), kind == Kind.TORN_TAILS);
+          case MISSED_GROWTH -> Objects.requireNonNull(recovery).resizeWithout(member);
+          case BACKUP_WITHOUT_MAJORITY -> Objects.requireNonNull(recovery).backUpAlone(member);
+          case MISTAKEN_RESTORE -> Objects.requireNonNull(recovery).restoreOn(member);
         };
     undo(action, member);
-    if (kind == Kind.ROTATED_ADDRESSES || kind == Kind.REUSED_ADDRESS) {
+    if (List.of(Kind.ROTATED_ADDRESSES, Kind.REUSED_ADDRESS, Kind.POWER_FAILURE, Kind.TORN_TAILS)
+        .contains(kind)) {
       return text(kind) + ": " + outcome;
     }
     return text(kind)
@@ -190,8 +224,7 @@ final class ClusterRun implements AutoCloseable {
    * not contain.
    */
   private void backUpAndMoveOn() throws IOException, InterruptedException {
-    backedUp = Instant.now().minus(failover);
-    backup = cluster.backup();
+    backUp(1 + random.nextInt(size));
     int member = 1 + random.nextInt(size);
     cluster.terminate(member);
     cluster.restart(member);
@@ -207,7 +240,8 @@ final class ClusterRun implements AutoCloseable {
     for (int other : others) {
       discard(other);
     }
-    cluster.resource().restored(backedUp, Instant.now());
+    cluster.resource().restored(backedUp.minus(failover), Instant.now());
+    cluster.notes().restored(backedUp, Instant.now());
     cluster.ledger().restored();
     cluster.restart(others.get(0), backup);
     for (int other : others.subList(1, others.size())) {
@@ -222,7 +256,7 @@ final class ClusterRun implements AutoCloseable {
 
   private void discard(int member) throws IOException, InterruptedException {
     cluster.process(member).kill();
-    loseDisk(member);
+    cluster.loseDisk(member);
   }
 
   private static String text(Enum<?> constant) {
@@ -234,16 +268,16 @@ final class ClusterRun implements AutoCloseable {
     Instant killed = Instant.now();
     cluster.process(member).kill();
     if (losesDisk) {
-      loseDisk(member);
+      cluster.loseDisk(member);
     }
     String outcome = waitOutFault(member, killed, action, false);
     cluster.restart(member);
     return outcome;
   }
 
-  private void loseDisk(int member) throws IOException {
-    Path folder = cluster.folder(member);
-    Files.move(folder, folder.resolveSibling(folder.getFileName() + "-lost-" + ++lostDisks));
+  private void backUp(int member) throws IOException {
+    backedUp = Instant.now();
+    backup = cluster.backup(member);
   }
 
   private String pause(int member, Action action) throws IOException, InterruptedException {
@@ -332,9 +366,9 @@ final class ClusterRun implements AutoCloseable {
     ManagerProcess clock = struck == null ? other : struck;
     switch (action) {
       case NOTHING -> {}
-      case DRAIN -> order(other, "availability " + name + " DRAIN");
+      case DRAIN -> cluster.awaitAnswer(others(member).get(0), "availability " + name + " DRAIN");
       case REMOVAL -> {
-        order(other, "demote " + name);
+        cluster.awaitAnswer(others(member).get(0), "demote " + name);
         Instant end = Instant.now().plus(failover);
         while (!other.ask("remove " + name).startsWith("OK") && Instant.now().isBefore(end)) {
           // Waits before retrying the removal. The swarm refuses to remove a node while that node's
@@ -348,6 +382,7 @@ final class ClusterRun implements AutoCloseable {
       case OTHER_SECRET -> cluster.changeSecret(member);
       case OTHER_LIST -> cluster.changeList(member);
       case RESTORE -> restoreOthers(member);
+      case BACKUP -> backUp(others(member).get(0));
     }
   }
 
@@ -356,7 +391,8 @@ final class ClusterRun implements AutoCloseable {
     switch (action) {
       case NOTHING -> {}
       case DRAIN ->
-          order(nextMember(member), "availability " + MemberCluster.name(member) + " ACTIVE");
+          cluster.awaitAnswer(
+              others(member).get(0), "availability " + MemberCluster.name(member) + " ACTIVE");
       case REMOVAL -> {
         discard(member);
         cluster.restart(member);
@@ -370,6 +406,7 @@ final class ClusterRun implements AutoCloseable {
         discard(member);
         cluster.restart(member);
       }
+      case BACKUP -> Objects.requireNonNull(recovery).check(backup, backedUp);
       case CLOCK_BACK, CLOCK_AHEAD -> {
         cluster.process(member).require("clock " + Duration.ZERO);
         nextMember(member).require("clock " + Duration.ZERO);
@@ -390,15 +427,14 @@ final class ClusterRun implements AutoCloseable {
     return cluster.process(others(member).get(0));
   }
 
-  private void order(ManagerProcess member, String order) throws InterruptedException {
-    cluster.await("the answer to '" + order + "'", () -> member.ask(order).startsWith("OK"));
-  }
-
   @Override
   public void close() throws IOException, InterruptedException {
     cluster.close();
     if (network != null) {
       network.close();
+    }
+    if (disks != null) {
+      disks.close();
     }
   }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 final class MemberClients {
   static final String JOB = "pay";
+  static final String NOTES = "note";
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(1);
@@ -52,6 +53,7 @@ final class MemberClients {
     repeat("calls", clients::call);
     repeat("orders", clients::order);
     repeat("cursor", clients::moveCursor);
+    repeat("notes", clients::note);
   }
 
   /**
@@ -132,6 +134,13 @@ final class MemberClients {
     } else {
       swarm.jobs().run(JOB, Map.of("id", id));
     }
+  }
+
+  private void note() {
+    Instant began = Instant.now();
+    String note = name + "-" + began.toEpochMilli();
+    swarm.records(NOTES, Records.Codec.TEXT).put(note, "kept");
+    System.out.println("noted " + note + " " + began + " " + Instant.now());
   }
 
   private void order() {

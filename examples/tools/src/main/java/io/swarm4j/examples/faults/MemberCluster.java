@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +41,9 @@ public final class MemberCluster implements AutoCloseable {
    */
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+  /** The number of members that {@link #grow} adds. */
+  private static final int GROWTH = 2;
+
   private static final int POLL_INTERVAL_MILLIS = 20;
   private static final String SECRET = "the secret of a cluster on this machine";
 
@@ -56,6 +60,10 @@ public final class MemberCluster implements AutoCloseable {
   private final boolean[] longerList;
   private final FencedResource resource;
   private final CallLedger ledger = new CallLedger();
+  private final NoteLedger notes = new NoteLedger();
+  private @Nullable LoopDisks disks;
+  private int lostDisks;
+  private boolean grown;
 
   /**
    * Creates a cluster of test applications without starting it. Each application declares a
@@ -70,11 +78,11 @@ public final class MemberCluster implements AutoCloseable {
 
   MemberCluster(Path directory, Duration failover, int period, int size) {
     this.size = size;
-    this.versions = IntStream.generate(() -> 1).limit(size).toArray();
-    this.copies = new int[size];
-    this.extraFailover = Collections.nCopies(size, Duration.ZERO).toArray(Duration[]::new);
-    this.newSecret = new boolean[size];
-    this.longerList = new boolean[size];
+    this.versions = IntStream.generate(() -> 1).limit(size + GROWTH).toArray();
+    this.copies = new int[size + GROWTH];
+    this.extraFailover = Collections.nCopies(size + GROWTH, Duration.ZERO).toArray(Duration[]::new);
+    this.newSecret = new boolean[size + GROWTH];
+    this.longerList = new boolean[size + GROWTH];
     this.directory = directory;
     this.failover = failover;
     this.period = period;
@@ -85,14 +93,15 @@ public final class MemberCluster implements AutoCloseable {
    * Starts all members on the loopback address, and waits until the work is distributed among them.
    */
   public void start() throws IOException, InterruptedException {
-    start(null);
+    start(null, null);
   }
 
-  void start(@Nullable Switchboard network) throws IOException, InterruptedException {
+  void start(@Nullable Switchboard network, @Nullable LoopDisks loopDisks)
+      throws IOException, InterruptedException {
+    disks = loopDisks;
     int port = network == null ? freePorts() : 0;
-    // Allocates one address more than there are members. Nothing runs at the extra address. It is
-    // used only to test a longer list of members.
-    for (int number = 1; number <= size + 1; number++) {
+    // The additional addresses are for a longer list of members.
+    for (int number = 1; number <= size + GROWTH; number++) {
       String address =
           network == null
               ? "127.0.0.1:" + (port + 2 * (number - 1))
@@ -120,6 +129,7 @@ public final class MemberCluster implements AutoCloseable {
         line -> {
           resource.handle(name, line);
           ledger.handle(name, line);
+          notes.handle(line);
         });
   }
 
@@ -134,11 +144,12 @@ public final class MemberCluster implements AutoCloseable {
     ManagerProcess original = process(number);
     Path disk = folder(number);
     copies[number - 1]++;
+    createFolder(number);
     try {
       original.signal("STOP"); // Pause the process, so that the copy of its disk is consistent.
       Instant from = Instant.now();
       network.pull(number);
-      Commands.run("cp", "-a", disk.toString(), folder(number).toString());
+      Commands.run("cp", "-a", disk + "/.", folder(number) + "/");
       original.signal("CONT");
       resource.paused(name(number), from, Instant.now());
       members.set(number - 1, newProcess(number, network));
@@ -190,7 +201,7 @@ public final class MemberCluster implements AutoCloseable {
   private int freePorts() {
     while (true) {
       int first = ThreadLocalRandom.current().nextInt(10_000, 20_000);
-      if (IntStream.range(first, first + 2 * (size + 1)).allMatch(MemberCluster::isFree)) {
+      if (IntStream.range(first, first + 2 * (size + GROWTH)).allMatch(MemberCluster::isFree)) {
         return first;
       }
     }
@@ -258,6 +269,86 @@ public final class MemberCluster implements AutoCloseable {
     return resource;
   }
 
+  NoteLedger notes() {
+    return notes;
+  }
+
+  /** Checks that a member reads every note that has been confirmed so far. */
+  void requireNotes(int number) throws InterruptedException {
+    Instant now = Instant.now();
+    notes.requireAll(now, awaitAnswer(number, "notes"), name(number));
+  }
+
+  void awaitVoters(int asked, int count) throws InterruptedException {
+    await(count + " voters", () -> process(asked).ask("voters").equals("OK " + count));
+  }
+
+  /** Repeats a command until the member accepts it, and returns the text after {@code OK}. */
+  String awaitAnswer(int number, String command) throws InterruptedException {
+    String[] answer = {""};
+    await(
+        "the answer of " + name(number) + " to '" + command + "'",
+        () -> {
+          answer[0] = process(number).ask(command);
+          return answer[0].startsWith("OK");
+        });
+    return answer[0].substring("OK".length()).strip();
+  }
+
+  /** Adds two members to the list of each later start, and returns their numbers. */
+  List<Integer> grow(Switchboard network) throws IOException, InterruptedException {
+    grown = true;
+    while (members.size() < size + GROWTH) {
+      members.add(newProcess(members.size() + 1, network));
+    }
+    Arrays.fill(versions, size, size + GROWTH, IntStream.of(versions).max().orElseThrow());
+    return IntStream.rangeClosed(size + 1, size + GROWTH).boxed().toList();
+  }
+
+  /** Kills all members, and undoes {@link #grow}. The added members keep their disks. */
+  void shrink() {
+    grown = false;
+    members.forEach(ManagerProcess::kill);
+  }
+
+  void loseDisk(int number) throws IOException {
+    Path folder = folder(number);
+    Files.move(folder, folder.resolveSibling(folder.getFileName() + "-lost-" + ++lostDisks));
+  }
+
+  private void createFolder(int number) throws IOException {
+    if (Files.exists(folder(number))) {
+      return;
+    }
+    if (disks == null) {
+      Files.createDirectories(folder(number));
+      return;
+    }
+    try {
+      disks.place(number, folder(number));
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new IOException("the disk of " + name(number) + " was not created", stop);
+    }
+  }
+
+  /** Restores a backup on a machine as a cluster of one member, whose work is not observed. */
+  ManagerProcess restoreAlone(List<String> backup, Switchboard network, int machine)
+      throws IOException {
+    String address = network.listenAddress(machine);
+    ManagerProcess restored =
+        new ManagerProcess(
+            MemberProgram.class,
+            Files.createTempDirectory(directory, "restored"),
+            "restored",
+            address,
+            network.prefix(machine),
+            line -> {});
+    restored.restart(
+        address, failover.toString(), "1.0", "0", SECRET, backup.get(0), backup.get(1));
+    return restored;
+  }
+
   CallLedger ledger() {
     return ledger;
   }
@@ -284,10 +375,11 @@ public final class MemberCluster implements AutoCloseable {
    * killing it first if it is still running.
    */
   void restart(int number, List<String> more) throws IOException {
-    Files.createDirectories(folder(number));
+    createFolder(number);
+    int listed = size + (grown ? GROWTH : longerList[number - 1] ? 1 : 0);
     Stream<String> settings =
         Stream.of(
-            String.join(",", longerList[number - 1] ? addresses : addresses.subList(0, size)),
+            String.join(",", addresses.subList(0, listed)),
             failover.plus(extraFailover[number - 1]).toString(),
             versions[number - 1] + ".0",
             String.valueOf(period),
@@ -295,10 +387,10 @@ public final class MemberCluster implements AutoCloseable {
     process(number).restart(Stream.concat(settings, more.stream()).toArray(String[]::new));
   }
 
-  /** Takes a backup on the leader, and returns the path of its file and its key. */
-  List<String> backup() throws IOException, InterruptedException {
+  /** Takes a backup on a member, and returns the path of its file and its key. */
+  List<String> backup(int number) throws IOException {
     Path file = Files.createTempDirectory(directory, "backup").resolve("state");
-    String answer = process(leader()).ask("backup " + file);
+    String answer = process(number).ask("backup " + file);
     if (!answer.startsWith("OK ")) {
       throw new IllegalStateException("the backup has failed: " + answer);
     }
@@ -312,7 +404,7 @@ public final class MemberCluster implements AutoCloseable {
    */
   void upgrade(int number) {
     versions[number - 1] =
-        Math.max(versions[number - 1], IntStream.of(versions).min().orElseThrow() + 1);
+        Math.max(versions[number - 1], IntStream.of(versions).limit(size).min().orElseThrow() + 1);
   }
 
   /** Waits until there is a leader and returns its member number. */

@@ -2,6 +2,7 @@ package io.swarm4j.examples.faults;
 
 import io.swarm4j.Call;
 import io.swarm4j.Lease;
+import io.swarm4j.Records;
 import io.swarm4j.Workers;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.SwarmException;
@@ -151,6 +152,16 @@ final class MemberProgram {
       return switch (words[0]) {
         case "ping" -> "OK";
         case "troubles" -> "OK " + String.join("; ", node.troubles());
+        case "problems" -> "OK " + node.troubles() + node.warnings();
+        case "notes" ->
+            node.swarm().records(MemberClients.NOTES, Records.Codec.TEXT).list().stream()
+                .map(note -> note.name())
+                .collect(Collectors.joining(" ", "OK ", ""));
+        case "voters" ->
+            "OK "
+                + node.swarm().nodes().list().stream()
+                    .filter(each -> each.manager() != null && !each.manager().raft().isEmpty())
+                    .count();
         case "leader" ->
             "OK "
                 + node.swarm().nodes().list().stream()

@@ -1,6 +1,7 @@
 package io.swarm4j.examples.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,8 +19,9 @@ class ClusterRunTest {
   @TempDir Path directory;
 
   @Test
-  @Timeout(900)
+  @Timeout(1500)
   void workersSurviveEachKindOfFault() throws Exception {
+    assumeTrue(LoopDisks.isPossible(), "some faults need root, iproute2 and loop devices");
     Consumer<String> log = System.out::println;
     try (ClusterRun run = new ClusterRun(directory, 3, 7, Duration.ofSeconds(5), log)) {
       assertThat(run.run(ClusterRun.Kind.values().length)).isEmpty();
