@@ -23,6 +23,6 @@ kind: PodDisruptionBudget
 metadata:
   name: shop
 spec:
-  maxUnavailable: 1                # keeps a majority during node maintenance
+  maxUnavailable: 1                # lets node maintenance evict one ready pod at a time
   selector:
     matchLabels: {app: shop}

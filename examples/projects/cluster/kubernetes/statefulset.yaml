@@ -13,9 +13,30 @@ spec:
       labels: {app: shop}
     spec:
       terminationGracePeriodSeconds: 60
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001                               # lets that user write to a new volume
+        fsGroupChangePolicy: OnRootMismatch          # keeps the key files private at later starts
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname        # two pods on one node would fail together
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels: {app: shop}
       containers:
         - name: shop
           image: registry.example.com/shop:1
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          resources:
+            requests: {cpu: 250m, memory: 768Mi}
+            limits: {memory: 768Mi}                  # a CPU limit could delay heartbeats
           env:
             - {name: EXPECTED_MEMBERS, value: "3"}   # must equal replicas
             - {name: SPRING_PROFILES_ACTIVE, value: kubernetes}
