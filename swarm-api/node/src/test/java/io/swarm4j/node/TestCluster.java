@@ -29,9 +29,13 @@ public final class TestCluster implements AutoCloseable {
   final List<String> addresses;
 
   TestCluster(Path root, int size) {
+    this(root, freeAddresses(size));
+  }
+
+  TestCluster(Path root, List<String> addresses) {
     this.root = root;
     this.nodes = new TestNodes(root);
-    this.addresses = freeAddresses(size);
+    this.addresses = addresses;
   }
 
   /**

@@ -89,7 +89,11 @@ class OperatorCommandsTest {
       saved = run("backup", "--engine", socket, file.toString());
     }
     assertThat(saved).startsWith("0 SWMKEY-1-");
-    assertThat(Files.exists(file)).isTrue();
+    assertThat(run("backup", "--show", file.toString()))
+        .startsWith("0 Time:")
+        .contains("Revision:", "1 nodes, 1 services");
+    assertThat(run("backup", "--show", "--key", saved.substring(2), file.toString()))
+        .endsWith("the file is intact.");
     try (SwarmNode restored = node("m2").restore(file, saved.substring(2))) {
       assertThat(restored.swarm().services().get("web").name()).isEqualTo("web");
     }
