@@ -35,7 +35,7 @@ import java.util.concurrent.ThreadFactory;
  * @since 0.6.0
  */
 public final class AdjustableTime implements Time {
-  private final Time real = new RealTime();
+  private final Time real = new RealTime(this);
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final Object advancing = new Object();
   private volatile Duration advanced = Duration.ZERO;

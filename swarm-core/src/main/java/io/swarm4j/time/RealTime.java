@@ -21,6 +21,19 @@ public final class RealTime implements Time {
    */
   private final ThreadGroup threadGroup = Thread.currentThread().getThreadGroup();
 
+  /** The time that new threads name as their creator. */
+  private final Time creator;
+
+  /** Creates a time whose threads are in the thread group of the caller. */
+  public RealTime() {
+    creator = this;
+  }
+
+  /** Creates a time that starts threads on behalf of another one. */
+  RealTime(Time creator) {
+    this.creator = creator;
+  }
+
   @Override
   public Instant now() {
     return Instant.now();
@@ -33,7 +46,7 @@ public final class RealTime implements Time {
 
   @Override
   public Loop newLoop(String name) {
-    return RealLoop.start(task -> new RealThread(this, threadGroup, task, name));
+    return RealLoop.start(task -> new RealThread(creator, threadGroup, task, name));
   }
 
   @Override
@@ -49,6 +62,6 @@ public final class RealTime implements Time {
   @Override
   public ThreadFactory newThreads(String name, ThreadGroup group) {
     AtomicInteger count = new AtomicInteger();
-    return task -> new RealThread(this, group, task, name + "-" + count.incrementAndGet());
+    return task -> new RealThread(creator, group, task, name + "-" + count.incrementAndGet());
   }
 }

@@ -171,7 +171,11 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
     entryPoints.add(found.code());
     TaskThreads threads =
         new TaskThreads(
-            time, threadName, new ThreadOwnership(entryPoints, context.service().isFenced()));
+            time,
+            threadName,
+            new TaskCode(entryPoints),
+            context.service().isFenced(),
+            alive -> runtime.remainingThreads().report(context.service().name(), alive));
     LiveTask started =
         new LiveTask(
             context,

@@ -45,6 +45,7 @@ public final class JvmRuntime implements Runtime {
   private static final long JOIN_MILLIS = 1_000;
 
   private final Time time;
+  private final RemainingThreads remainingThreads = new RemainingThreads();
   private final JvmImages images;
   private final NodeDescription description;
   private final Map<String, HealthCallback> callbacks;
@@ -154,6 +155,10 @@ public final class JvmRuntime implements Runtime {
 
   JvmImages images() {
     return images;
+  }
+
+  RemainingThreads remainingThreads() {
+    return remainingThreads;
   }
 
   @Nullable HealthCallback callback(String name) {

@@ -38,15 +38,10 @@ import java.util.function.BooleanSupplier;
  *
  * <p>The threads of a task are those that {@link #spawn} starts and those of the executors that the
  * task owns. Virtual threads count only if their executor is owned. If the service is fenced
- * (limited to one task per slot at any time), the platform threads that the task's threads start
- * count as well, with three exceptions:
- *
- * <ul>
- *   <li>threads that the JDK shares, such as those of the common pool
- *   <li>idle worker threads of executors and timers
- *   <li>named daemon threads, as libraries typically start them, while they run no code of the
- *       image
- * </ul>
+ * (limited to one task per slot at any time), the platform threads and executors that the task's
+ * code creates for itself count as well, unless the task is the run of a job and ends by itself.
+ * The threads of the application's pools and of libraries never count, even if the task was the
+ * first to use them.
  *
  * <p>Implementations are thread-safe. See {@code docs/java-api.md} in the manual.
  */

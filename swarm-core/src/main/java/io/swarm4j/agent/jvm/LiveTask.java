@@ -169,12 +169,16 @@ final class LiveTask implements JvmTask {
     Exit exit;
     synchronized (lock) {
       exit = plain.code() == 0 ? new Exit(0, false, "", plain.reason(), result) : plain;
+      boolean endedByItself = !teardown.isKilled() && (!stopping || exit.result() != null);
       stopping = true;
       lock.notifyAll();
       if (outcome != null) {
         return;
       }
       outcome = exit;
+      if (endedByItself && context.service().mode().isJob()) {
+        threads.releaseUnspawned();
+      }
     }
     work.execute(() -> tearDown(exit));
   }

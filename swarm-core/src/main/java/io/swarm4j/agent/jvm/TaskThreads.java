@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 
 /**
  * Tracks the threads of a task through a dedicated thread group. The group contains the threads
@@ -32,6 +33,7 @@ final class TaskThreads {
 
   private final ThreadFactory factory;
   private final ThreadOwnership ownership;
+  private final Consumer<List<Thread>> remaining;
   private final Set<Thread> spawned = new LinkedHashSet<>();
 
   /** The spawned threads that have finished their work and are about to terminate. */
@@ -49,10 +51,13 @@ final class TaskThreads {
    * Creates an empty thread group for a task.
    *
    * @param name the name for the threads that the task spawns
+   * @param remaining receives the threads that outlive the task
    */
-  TaskThreads(Time time, String name, ThreadOwnership ownership) {
+  TaskThreads(
+      Time time, String name, TaskCode code, boolean fenced, Consumer<List<Thread>> remaining) {
     this.factory = time.newThreads(name, group);
-    this.ownership = ownership;
+    this.ownership = new ThreadOwnership(code, fenced, () -> threadsOf(group));
+    this.remaining = remaining;
   }
 
   /**
@@ -71,6 +76,7 @@ final class TaskThreads {
         factory.newThread(
             () -> {
               try {
+                ownership.enter();
                 work.run();
               } finally {
                 finish(cpuNanos(Thread.currentThread()));
@@ -91,7 +97,23 @@ final class TaskThreads {
   /** Checks whether the calling thread is one of the task's threads. */
   boolean isCurrent() {
     Thread current = Thread.currentThread();
-    return group.parentOf(current.getThreadGroup()) && !ThreadOwnership.isSharedByJvm(current);
+    return group.parentOf(current.getThreadGroup())
+        && !ThreadOwnership.isSharedByJvm(current)
+        && (isSpawned(current) || !ownership.mayBeShared(current));
+  }
+
+  private synchronized boolean isSpawned(Thread thread) {
+    return spawned.contains(thread);
+  }
+
+  /** Limits the task's threads to the spawned ones, because the run of a job is over. */
+  void releaseUnspawned() {
+    ownership.release();
+  }
+
+  /** Reports the threads that are still alive when the task has ended. */
+  void reportRemaining(List<Thread> alive) {
+    remaining.accept(alive.stream().filter(ownership::deservesWarning).toList());
   }
 
   /**

@@ -144,7 +144,7 @@ final class Teardown {
         pause = 1;
         continue;
       } else if (settled && working.isEmpty()) {
-        warnOfIdleThreads(census.idle());
+        threads.reportRemaining(census.idle());
         return;
       } else if (late && !(working.isEmpty() && executors.isEmpty()) && !working.equals(told)) {
         told = working;
@@ -190,18 +190,6 @@ final class Teardown {
     }
   }
 
-  private void warnOfIdleThreads(List<Thread> idle) {
-    List<String> names =
-        idle.stream().filter(thread -> !thread.isDaemon()).map(Thread::getName).toList();
-    if (!names.isEmpty()) {
-      LOG.warn(
-          "task={} has ended and leaves the threads {}; to end them with it, use JvmTask.spawn,"
-              + " or pass their executor to JvmTask.own",
-          task,
-          names);
-    }
-  }
-
   /**
    * Describes the threads (with their stacks) and executors that keep the task from ending, or
    * returns an empty string if there are none.
@@ -224,7 +212,7 @@ final class Teardown {
   private static String describe(Thread thread) {
     String remedy =
         ThreadOwnership.waitsForWork(thread)
-            ? " (pass its executor to JvmTask.own, or cancel its timer)"
+            ? " (if only this task uses it, pass its executor to JvmTask.own, or cancel its timer)"
             : "";
     StackTraceElement[] stack = thread.getStackTrace();
     // A blocked thread's top frames are mostly JDK code, so show the frames around the first caller

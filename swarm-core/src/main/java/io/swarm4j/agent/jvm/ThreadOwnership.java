@@ -1,12 +1,9 @@
 package io.swarm4j.agent.jvm;
 
-import io.swarm4j.agent.internal.CodeAdapter;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Decides whether a thread belongs to a task if the task started it without calling {@code spawn},
@@ -16,9 +13,10 @@ import java.util.stream.Collectors;
  * shared threads lazily, from whichever thread needs them first, and shared threads must outlive
  * the task.
  *
- * <p>The exception is a fenced task, whose work must never overlap with that of its replacement.
- * For a fenced task, a named daemon thread belongs to the task while the thread runs the task's
- * code. Any other thread belongs to the task unless it is an idle worker of an executor or timer.
+ * <p>The exception is a fenced task, whose work must never overlap with that of its replacement. A
+ * thread belongs to such a task if {@link ThreadCreations} has seen the task's code create the
+ * thread for itself. The task does not wait for an idle worker of an executor or timer, nor for a
+ * named daemon thread that runs none of the task's code.
  */
 final class ThreadOwnership {
   /** The name prefixes of JDK threads that run callbacks for all parts of the program. */
@@ -36,28 +34,43 @@ final class ThreadOwnership {
       "java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue";
   private static final String TIMER = "java.util.TimerThread";
 
-  private final Set<String> rootPackages;
+  private final TaskCode code;
+  private final ThreadCreations creations;
   private final boolean fenced;
+  private volatile boolean released;
 
-  /**
-   * Creates the rules that decide which threads belong to one task.
-   *
-   * @param entryPoints the objects that implement the task. Another class is considered part of the
-   *     task's code if its package begins with the same two segments, such as {@code com.acme}, as
-   *     the package of one of these objects
-   */
-  ThreadOwnership(Collection<?> entryPoints, boolean fenced) {
+  ThreadOwnership(TaskCode code, boolean fenced, Supplier<List<Thread>> liveThreads) {
+    this.code = code;
     this.fenced = fenced;
-    rootPackages =
-        entryPoints.stream()
-            .map(code -> rootPackage(CodeAdapter.originOf(code).getName()))
-            .collect(Collectors.toUnmodifiableSet());
+    this.creations = new ThreadCreations(code, liveThreads);
   }
 
-  private static String rootPackage(String className) {
-    int first = className.indexOf('.');
-    int second = className.indexOf('.', first + 1);
-    return className.substring(0, Math.max(0, second < 0 ? first : second));
+  /** Must be called on each spawned thread before it runs the task's code. */
+  void enter() {
+    if (fenced) {
+      creations.observeCurrentThread();
+    }
+  }
+
+  /** Leaves all threads that were not spawned to the application, because the run is over. */
+  void release() {
+    released = true;
+  }
+
+  /** Checks whether a thread of a fenced task's group may serve others than the task. */
+  boolean mayBeShared(Thread thread) {
+    return fenced
+        && switch (creations.purposeOf(thread)) {
+          case POSSIBLY_SHARED -> true;
+          case OWN_POOL -> false;
+          // Other callers can add workers to a pool in the task's group, which leaves no record.
+          case OWN_THREAD -> has(thread.getStackTrace(), POOL, "runWorker");
+        };
+  }
+
+  /** Checks whether the user should learn that a thread outlives the task. */
+  boolean deservesWarning(Thread thread) {
+    return !released && (!thread.isDaemon() || mayBeShared(thread));
   }
 
   /** Checks whether a thread is shared by the whole JVM, and therefore never belongs to a task. */
@@ -71,13 +84,12 @@ final class ThreadOwnership {
    * task, this method always returns false.
    */
   boolean worksForTheTask(Thread thread) {
-    if (!fenced) {
+    if (!fenced || released || mayBeShared(thread)) {
       return false;
     }
     StackTraceElement[] stack = thread.getStackTrace();
     if (thread.isDaemon() && !UNNAMED.matcher(thread.getName()).matches()) {
-      return Arrays.stream(stack)
-          .anyMatch(frame -> rootPackages.contains(rootPackage(frame.getClassName())));
+      return Arrays.stream(stack).anyMatch(frame -> code.contains(frame.getClassName()));
     }
     Thread.State state = thread.getState();
     if (has(stack, DELAYS, "take") || waitsInTimer(stack)) {

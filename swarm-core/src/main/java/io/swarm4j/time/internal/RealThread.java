@@ -1,6 +1,5 @@
 package io.swarm4j.time.internal;
 
-import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 
 /**
@@ -19,14 +18,18 @@ public final class RealThread extends Thread {
   /**
    * Checks whether the calling thread belongs to a component.
    *
-   * @param time the component's source of threads. Another implementation than {@code RealTime}
-   *     does not mark its threads, so only the name counts then
+   * @param time the component's source of threads. A user's own implementation does not mark its
+   *     threads, so only the name counts then
    * @param prefix the prefix of the names of the component's threads
    */
   public static boolean isCurrentOf(Time time, String prefix) {
     Thread current = Thread.currentThread();
     return current.getName().startsWith(prefix)
-        && (!(time instanceof RealTime)
-            || (current instanceof RealThread own && own.creator == time));
+        && (!Times.isReal(time) || (current instanceof RealThread own && own.creator == time));
+  }
+
+  /** Consumes and returns the next thread id of the JVM, without starting a thread. */
+  public static long drawId() {
+    return new Thread(null, null, "unstarted", 0, false).getId();
   }
 }

@@ -47,6 +47,10 @@ class TaskThreadsTest {
   private final CompletableFuture<String> lingers = new CompletableFuture<>();
   private final CompletableFuture<Thread> worker = new CompletableFuture<>();
   private final Semaphore release = new Semaphore(0);
+  private final AtomicBoolean interrupted = new AtomicBoolean();
+  private final ExecutorService applicationPool = newPool();
+  private ExecutorService lazyPool;
+  private Thread lazyThread;
   private JvmRuntime runtime;
   private boolean fenced = true;
 
@@ -71,6 +75,7 @@ class TaskThreadsTest {
   @AfterEach
   void close() {
     release.release(100);
+    applicationPool.shutdown();
     runtime.close();
   }
 
@@ -118,6 +123,7 @@ class TaskThreadsTest {
     try {
       release.acquire();
     } catch (InterruptedException expected) {
+      interrupted.set(true);
       Thread.currentThread().interrupt();
     }
   }
@@ -191,6 +197,174 @@ class TaskThreadsTest {
     } else {
       thread.join(); // A hook only asks the thread to stop, so wait for it.
     }
+  }
+
+  private enum OwnPool {
+    DEFAULT_FACTORY,
+    NAMING_FACTORY,
+    FROM_A_METHOD,
+    PASSED_ON,
+    OF_A_HELPER,
+    FOR_A_FUTURE
+  }
+
+  private final class Poller {
+    final ExecutorService pool = newPool();
+
+    void start() {
+      pool.execute(TaskThreadsTest.this::waitForInterrupt);
+    }
+  }
+
+  private static ExecutorService newPool() {
+    return Executors.newCachedThreadPool(work -> new Thread(work, "named"));
+  }
+
+  private ExecutorService occupy(ExecutorService pool) {
+    pool.execute(this::waitForInterrupt);
+    return pool;
+  }
+
+  private ExecutorService startPool(OwnPool way) {
+    switch (way) {
+      case DEFAULT_FACTORY -> {
+        ExecutorService pool = Executors.newFixedThreadPool(2);
+        pool.execute(this::waitForInterrupt);
+        return pool;
+      }
+      case NAMING_FACTORY -> {
+        ExecutorService pool = Executors.newFixedThreadPool(2, work -> new Thread(work, "own"));
+        applicationPool.execute(() -> {});
+        pool.execute(this::waitForInterrupt);
+        return pool;
+      }
+      case FROM_A_METHOD -> {
+        ExecutorService pool = newPool();
+        pool.execute(this::waitForInterrupt);
+        return pool;
+      }
+      case OF_A_HELPER -> {
+        Poller poller = new Poller();
+        poller.start();
+        return poller.pool;
+      }
+      case FOR_A_FUTURE -> {
+        ExecutorService pool = newPool();
+        CompletableFuture.runAsync(this::waitForInterrupt, pool);
+        return pool;
+      }
+      default -> {
+        return occupy(newPool());
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void workOnAnExecutorThatAFencedTaskCreatedEndsWithTheTask(OwnPool way) throws Exception {
+    CompletableFuture<ExecutorService> pool = new CompletableFuture<>();
+
+    await(
+        run(
+                task -> {
+                  pool.complete(startPool(way));
+                  worker.get();
+                },
+                End.STOP)
+            .exit());
+
+    assertThat(interrupted).isTrue();
+    await(pool).shutdown();
+  }
+
+  private enum Shared {
+    POOL,
+    POOL_BESIDE_AN_OWN_ONE,
+    POOL_OF_A_HELPER,
+    LAZY_POOL,
+    LAZY_THREAD,
+    STATIC_SCHEDULER,
+    STATIC_TIMER
+  }
+
+  private static final class StaticScheduler {
+    static final ScheduledExecutorService POOL = Executors.newScheduledThreadPool(1);
+  }
+
+  private static final class StaticTimer {
+    static final Timer TIMER = new Timer();
+  }
+
+  private ExecutorService lazyPool() {
+    if (lazyPool == null) {
+      lazyPool = Executors.newCachedThreadPool();
+    }
+    return lazyPool;
+  }
+
+  private void startLazyThread() {
+    if (lazyThread == null) {
+      lazyThread = new Thread(this::waitForInterrupt);
+      lazyThread.start();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aFencedTaskLeavesSharedThreadsAloneThatItWasFirstToUse(Shared way) throws Exception {
+    Poller poller = new Poller();
+    JvmImage code =
+        task -> {
+          switch (way) {
+            case POOL -> occupy(applicationPool);
+            case POOL_BESIDE_AN_OWN_ONE -> {
+              ExecutorService own = task.own(newPool());
+              own.execute(() -> {});
+              applicationPool.execute(this::waitForInterrupt);
+            }
+            case POOL_OF_A_HELPER -> poller.start();
+            case LAZY_POOL -> lazyPool().execute(this::waitForInterrupt);
+            case LAZY_THREAD -> startLazyThread();
+            case STATIC_SCHEDULER -> StaticScheduler.POOL.execute(this::waitForInterrupt);
+            case STATIC_TIMER ->
+                StaticTimer.TIMER.schedule(
+                    new TimerTask() {
+                      @Override
+                      public void run() {
+                        waitForInterrupt();
+                      }
+                    },
+                    0);
+          }
+          worker.get();
+        };
+
+    await(run(code, End.KILL).exit());
+
+    assertThat(interrupted).isFalse();
+    assertThat(await(worker).isAlive()).isTrue();
+    poller.pool.shutdown();
+    lazyPool().shutdown();
+    if (way == Shared.STATIC_SCHEDULER) {
+      StaticScheduler.POOL.shutdown();
+    } else if (way == Shared.STATIC_TIMER) {
+      StaticTimer.TIMER.cancel();
+    }
+  }
+
+  @Test
+  void anOwnThreadIsRememberedAmongThousandsOfLaterOnes() throws Exception {
+    JvmImage code =
+        task -> {
+          startWorker(task, Start.THREAD);
+          for (int i = 0; i < 2500; i++) {
+            var unused = new Thread(() -> {});
+          }
+        };
+
+    await(run(code, End.STOP).exit());
+
+    assertThat(interrupted).isTrue();
   }
 
   @Test
