@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.Interval;
 import java.time.ZoneId;
 import java.util.Locale;
 import java.util.Map;
@@ -9,7 +10,8 @@ import java.util.Map;
  *
  * @param cron a cron expression with the five fields of {@code crontab}, or with Spring's six
  *     fields, which start with the seconds. A nickname such as {@code @daily} is replaced by the
- *     equivalent fields
+ *     equivalent fields. Since 0.7.0, {@code @every 90s} is a fixed rate, and {@code @delay 90s} is
+ *     a fixed delay after the end of each run
  * @param zone the id of the time zone in which the expression is evaluated, such as {@code
  *     Europe/Berlin}; null means UTC
  * @param missedRuns how to handle runs that were due while the swarm had no leader; null means
@@ -69,8 +71,8 @@ public record JobSchedule(
    *     {@link MissedRuns#SKIP}
    * @param concurrency how to handle a run that is due while another run is active; null means
    *     {@link Concurrency#FORBID}
-   * @throws InvalidSpecException if the expression has neither five nor six fields, or the time
-   *     zone is unknown
+   * @throws InvalidSpecException if the expression is no interval and has neither five nor six
+   *     fields, or the time zone is unknown
    */
   public JobSchedule {
     if (cron != null) {
@@ -82,12 +84,13 @@ public record JobSchedule(
     int fields = cron == null ? 0 : cron.trim().split("\\s+").length;
     Check.of("JobSchedule")
         .that(
-            fields == 5 || fields == 6,
+            fields == 5 || fields == 6 || (cron != null && Interval.parse(cron) != null),
             "cron",
             cron,
             "a cron expression with five fields (minute hour day-of-month month day-of-week), with"
                 + " six fields (the seconds come first), or one of @hourly, @daily, @weekly,"
-                + " @monthly and @yearly")
+                + " @monthly and @yearly, or an interval of at least one second, such as @every 90s"
+                + " or @delay 1h30m")
         .that(
             zone != null && ZoneId.getAvailableZoneIds().contains(zone),
             "zone",
@@ -100,7 +103,8 @@ public record JobSchedule(
    * {@return a schedule in UTC that skips missed runs and allows one run at a time}
    *
    * @param cron a cron expression such as {@code 30 2 * * *}, or a nickname such as {@code @daily}
-   * @throws InvalidSpecException if the expression has neither five nor six fields
+   * @throws InvalidSpecException if the expression is no interval and has neither five nor six
+   *     fields
    */
   public static JobSchedule of(String cron) {
     return new JobSchedule(cron, "UTC", MissedRuns.SKIP, Concurrency.FORBID);

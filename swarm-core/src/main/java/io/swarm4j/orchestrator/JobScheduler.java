@@ -8,6 +8,7 @@ import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.internal.Durations;
+import io.swarm4j.model.internal.Interval;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Timer;
@@ -128,7 +129,9 @@ public final class JobScheduler implements Reconciler {
       upTo = time.latest();
       present = continueFrom(tx, present, upTo);
     }
-    Instant next = calendar.next(schedule, upTo);
+    Interval delay = Interval.delayOf(schedule);
+    Instant next =
+        delay == null ? calendar.next(schedule, upTo) : delay.afterLastRun(present.job(), tx.now());
     if (next != null) {
       ServiceId id = present.id();
       alarms.put(id, control.after(Duration.between(now, next), later -> due(later, id)));
@@ -199,6 +202,11 @@ public final class JobScheduler implements Reconciler {
       return;
     }
     JobStatus status = JobWrites.status(tx, service);
+    Interval delay = Interval.delayOf(schedule);
+    if (delay != null) {
+      check(tx, startIfDue(tx, service, delay.afterLastRun(status, tx.now()), now));
+      return;
+    }
     Instant upTo = Objects.requireNonNullElse(status.scheduledUpTo(), tx.now());
     List<Instant> dues = dues(schedule, upTo, now);
     Service present = service;
@@ -214,6 +222,14 @@ public final class JobScheduler implements Reconciler {
       }
     }
     check(tx, present);
+  }
+
+  /** Starts the next run of a fixed delay, which can be late but is never missed. */
+  private static Service startIfDue(
+      Transaction tx, Service service, @Nullable Instant due, Instant now) {
+    return due == null || due.isAfter(now)
+        ? service
+        : JobWrites.start(tx, continueFrom(tx, service, due), due, Map.of());
   }
 
   /**

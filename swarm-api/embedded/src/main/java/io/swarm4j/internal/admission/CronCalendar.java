@@ -2,6 +2,8 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.internal.Interval;
 import io.swarm4j.orchestrator.JobCalendar;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +37,10 @@ public enum CronCalendar implements JobCalendar {
 
   @Override
   public @Nullable Instant next(JobSchedule schedule, Instant instant) {
+    Interval interval = Interval.parse(schedule.cron());
+    if (interval != null) {
+      return interval.isDelay() ? null : interval.last(instant).plus(interval.length());
+    }
     CronExpression times = stored(schedule);
     ZoneId zone = ZoneId.of(schedule.zone());
     if (times == null || runsAtIntervals(schedule, times)) {
@@ -49,6 +55,10 @@ public enum CronCalendar implements JobCalendar {
 
   @Override
   public @Nullable Instant last(JobSchedule schedule, Instant instant) {
+    Interval interval = Interval.parse(schedule.cron());
+    if (interval != null) {
+      return interval.isDelay() ? null : interval.last(instant);
+    }
     CronExpression times = stored(schedule);
     ZoneId zone = ZoneId.of(schedule.zone());
     if (times == null || runsAtIntervals(schedule, times)) {
@@ -59,6 +69,34 @@ public enum CronCalendar implements JobCalendar {
       shown = times.before(shown);
     } while (shown != null && reached(shown, zone).isAfter(instant));
     return shown == null ? null : reached(shown, zone);
+  }
+
+  /**
+   * Returns the next due time of a job. The result is null if the schedule is never due, or if a
+   * fixed delay waits for the end of a run.
+   */
+  public static @Nullable Instant nextRun(
+      JobSchedule schedule, @Nullable JobStatus status, Instant now) {
+    Interval delay = Interval.delayOf(schedule);
+    Instant upTo = status == null ? null : status.scheduledUpTo();
+    return delay != null
+        ? delay.afterLastRun(status, now)
+        : INSTANCE.next(schedule, upTo == null ? now : upTo);
+  }
+
+  /** Returns a clause with the expression, the zone and the next due time of a schedule. */
+  public static String describe(JobSchedule schedule, @Nullable JobStatus status, Instant now) {
+    Instant next = nextRun(schedule, status, now);
+    String subject = "the schedule '" + schedule.cron() + "' in the zone " + schedule.zone();
+    if (next != null) {
+      return subject
+          + " is next due at "
+          + next.atZone(ZoneId.of(schedule.zone())).toOffsetDateTime();
+    }
+    return subject
+        + (Interval.delayOf(schedule) == null
+            ? " is never due, because no date matches it; correct its day or month"
+            : " waits for the end of a run");
   }
 
   /**
@@ -137,6 +175,15 @@ public enum CronCalendar implements JobCalendar {
    * the faults, or an empty list if the expression is valid.
    */
   public static List<Fault> faults(JobSchedule schedule, int featureLevel) {
+    if (Interval.parse(schedule.cron()) != null) {
+      return featureLevel >= Interval.LEVEL
+          ? List.of()
+          : fault(
+              Fault.Code.UNSUPPORTED,
+              schedule,
+              "a cron expression, because nodes before 0.7.0 cannot read an interval; finish the"
+                  + " upgrade first");
+    }
     try {
       return new CronExpression(schedule.cron()).needsLevel3() && featureLevel < 3
           ? fault(

@@ -400,7 +400,7 @@ final class JobCall {
             .filter(task -> run.state() == JobRun.State.FAILED && !task.status().err().isEmpty())
             .max(Comparator.comparingLong(Task::generation))
             .map(task -> task.status().err())
-            .orElse(run.message());
+            .orElseGet(() -> JobsApi.withLastError(state, present, run).message());
     result.completeExceptionally(new ConflictException(name() + " has not completed: " + why));
   }
 

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Jobs} as transactions on the leader. */
@@ -148,8 +149,12 @@ public record JobsApi(Host host) implements Jobs {
 
   @Override
   public List<JobRun> runs(String job) {
-    JobStatus status = find(host.view(), job).job();
-    return status == null ? List.of() : status.runs();
+    View view = host.view();
+    Service service = find(view, job);
+    JobStatus status = service.job();
+    return status == null
+        ? List.of()
+        : status.runs().stream().map(run -> withLastError(view, service, run)).toList();
   }
 
   @Override
@@ -160,9 +165,7 @@ public record JobsApi(Host host) implements Jobs {
     if (schedule == null) {
       return Optional.empty();
     }
-    Instant upTo = status == null ? null : status.scheduledUpTo();
-    return Optional.ofNullable(
-        CronCalendar.INSTANCE.next(schedule, Objects.requireNonNullElse(upTo, host.now())));
+    return Optional.ofNullable(CronCalendar.nextRun(schedule, status, host.now()));
   }
 
   @Override
@@ -180,8 +183,10 @@ public record JobsApi(Host host) implements Jobs {
             inTime -> {
               Service now = host.known().service(service.id());
               JobRun latest = now == null || now.job() == null ? null : now.job().run(iteration);
-              if (now == null || latest == null || !latest.isActive()) {
-                return latest == null ? known : latest;
+              if (now == null || latest == null) {
+                return known;
+              } else if (!latest.isActive()) {
+                return withLastError(host.known(), now, latest);
               }
               String problem = lastProblem(host, host.known(), now, iteration);
               return problem.isEmpty() ? latest : latest.withMessage(problem);
@@ -202,10 +207,7 @@ public record JobsApi(Host host) implements Jobs {
     List<Task> tasks =
         view.tasksOf(job.id()).stream().filter(task -> runs.contains(task.iteration())).toList();
     Set<TaskId> ids = tasks.stream().map(Task::id).collect(Collectors.toSet());
-    return tasks.stream()
-        .filter(task -> TaskEnds.isOwnFailure(task) && !task.status().err().isEmpty())
-        .max(Comparator.comparingLong(Task::generation))
-        .map(task -> "the last error was: " + TaskErrors.forInspection(view, task).err())
+    return lastError(view, tasks.stream())
         .orElseGet(
             () ->
                 host.convergenceOf(view, job, Duration.ZERO).account(job).problems().stream()
@@ -213,6 +215,28 @@ public record JobsApi(Host host) implements Jobs {
                     .map(Object::toString)
                     .findFirst()
                     .orElse(""));
+  }
+
+  /**
+   * Adds the last error of its tasks to the message of a run that has passed its deadline. The
+   * stored message lacks the error, because the history and the monitor port show that message.
+   */
+  static JobRun withLastError(State state, Service job, JobRun run) {
+    if (run.state() != JobRun.State.TIMED_OUT) {
+      return run;
+    }
+    return lastError(
+            state,
+            state.tasksOf(job.id()).stream().filter(task -> task.iteration() == run.iteration()))
+        .map(error -> run.withMessage(run.message() + "; " + error))
+        .orElse(run);
+  }
+
+  private static Optional<String> lastError(State state, Stream<Task> tasks) {
+    return tasks
+        .filter(task -> TaskEnds.isOwnFailure(task) && !task.status().err().isEmpty())
+        .max(Comparator.comparingLong(Task::generation))
+        .map(task -> "the last error was: " + TaskErrors.forInspection(state, task).err());
   }
 
   private static boolean isActive(View view, ServiceId id, int iteration) {

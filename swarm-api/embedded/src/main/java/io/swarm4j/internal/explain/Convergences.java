@@ -6,8 +6,10 @@ import io.swarm4j.PortProblem;
 import io.swarm4j.ServiceAccount;
 import io.swarm4j.ServiceAccount.Standing;
 import io.swarm4j.ServiceHealth;
+import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
@@ -239,7 +241,7 @@ public record Convergences(
     } else if (last == null) {
       return new Verdict(
           Standing.REACHED,
-          "no run is due",
+          "no run is due" + nextRun(service),
           service.meta().updatedAt(),
           new Convergence.Converged(service, 0));
     }
@@ -249,7 +251,7 @@ public record Convergences(
       case COMPLETED ->
           new Verdict(
               Standing.REACHED,
-              run + " has completed",
+              run + " has completed" + nextRun(service),
               last.startedAt(),
               new Convergence.Converged(service, completed(service)));
       case FAILED, TIMED_OUT, CANCELLED, SKIPPED ->
@@ -259,6 +261,11 @@ public record Convergences(
               last.startedAt(),
               new Convergence.JobFailed(service, last, problems(service)));
     };
+  }
+
+  private String nextRun(Service service) {
+    JobSchedule schedule = service.spec().effectiveJob().schedule();
+    return schedule == null ? "" : "; " + CronCalendar.describe(schedule, service.job(), now);
   }
 
   private int completed(Service service) {
