@@ -1,6 +1,4 @@
-/**
- * Runs a swarm embedded in the application's JVM. The entry point is {@link io.swarm4j.Swarm}.
- */
+/** Runs a swarm embedded in the application's JVM. The entry point is {@link io.swarm4j.Swarm}. */
 module io.swarm4j {
   requires transitive io.swarm4j.core;
   requires transitive io.swarm4j.network;
@@ -13,7 +11,8 @@ module io.swarm4j {
   exports io.swarm4j.compose;
   exports io.swarm4j.internal.admission to
       io.swarm4j.engine,
-      io.swarm4j.node;
+      io.swarm4j.node,
+      io.swarm4j.spring;
   exports io.swarm4j.internal.api to
       io.swarm4j.engine,
       io.swarm4j.node;
@@ -21,6 +20,9 @@ module io.swarm4j {
       io.swarm4j.node;
   exports io.swarm4j.internal.network to
       io.swarm4j.node;
+  exports io.swarm4j.internal.workers to
+      io.swarm4j.node,
+      io.swarm4j.spring;
   exports io.swarm4j.internal to
       io.swarm4j.docker,
       io.swarm4j.engine,

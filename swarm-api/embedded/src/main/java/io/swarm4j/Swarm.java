@@ -32,6 +32,7 @@ import io.swarm4j.internal.history.HistoryApi;
 import io.swarm4j.internal.records.ControllerHost;
 import io.swarm4j.internal.records.RecordsApi;
 import io.swarm4j.internal.records.TransactCall;
+import io.swarm4j.internal.workers.WorkerOverview;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
@@ -764,8 +765,9 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
-   * Stops all tasks, nodes and managers, and gives each task at most 15 seconds to stop. See {@link
-   * #close(Duration)} for the details.
+   * Stops all tasks, nodes and managers, and gives each task at most 15 seconds to stop. If a
+   * declared worker has a stop grace period of more than 10 seconds, the limit is 1.5 times the
+   * longest such period. See {@link #close(Duration)} for the details.
    */
   @Override
   public void close() {
@@ -1295,6 +1297,7 @@ public final class Swarm implements AutoCloseable {
       if (block != null) {
         options.block(block);
       }
+      new WorkerOverview(addedRuntimes, time.now()).logAlone(dataDirectory != null);
       return new Swarm(EmbeddedCluster.start(options.build()).host());
     }
   }

@@ -244,7 +244,8 @@ public final class Workers implements RuntimeFactory {
      *
      * @param name the name of the job
      * @param cron the schedule, with five fields as in {@code crontab} or with six fields as in
-     *     Spring
+     *     Spring, or a fixed rate such as {@code @every 90s}, or a fixed delay such as
+     *     {@code @delay 90s}
      * @param code the work to do for one run
      * @return this builder
      * @throws io.swarm4j.model.InvalidSpecException if the name is invalid or already in use, or if
@@ -262,7 +263,8 @@ public final class Workers implements RuntimeFactory {
      *
      * @param name the name of the job
      * @param cron the schedule, with five fields as in {@code crontab} or with six fields as in
-     *     Spring
+     *     Spring, or a fixed rate such as {@code @every 90s}, or a fixed delay such as
+     *     {@code @delay 90s}
      * @param zone the time zone of the schedule
      * @param code the work to do for one run
      * @return this builder

@@ -15,6 +15,7 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -433,10 +435,29 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     }
   }
 
-  /** Closes this {@code Host}, and gives tasks at most {@link #CLOSE_LIMIT} to stop. */
+  /** Closes this {@code Host}, and gives tasks at most {@link #closeLimit} to stop. */
   @Override
   public void close() {
-    close(CLOSE_LIMIT);
+    close(closeLimit(this::known));
+  }
+
+  /**
+   * Returns {@link #CLOSE_LIMIT}, or more if a declared worker has a long stop grace period. The
+   * limit is half as long again as that period, because a closing member asks a run to stop after
+   * two thirds of the limit.
+   */
+  public static Duration closeLimit(Supplier<View> state) {
+    try {
+      return state.get().in(Scope.DEFAULT).services().stream()
+          .map(Service::spec)
+          .filter(WorkerLabels::isWorker)
+          .map(spec -> boundedCloseLimit(spec.task().container().effectiveStopGrace()))
+          .map(grace -> grace.plus(grace.dividedBy(2)))
+          .reduce(CLOSE_LIMIT, BinaryOperator.maxBy(Duration::compareTo));
+    } catch (RuntimeException noState) {
+      // Closing must also work for a node that is closed already, has failed or is in no swarm.
+      return CLOSE_LIMIT;
+    }
   }
 
   public SwarmOptions options() {

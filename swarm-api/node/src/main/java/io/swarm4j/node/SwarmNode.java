@@ -819,12 +819,13 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Stops this node, and gives each task at most 15 seconds to stop. See {@link #close(Duration)}
-   * for the details.
+   * Stops this node, and gives each task at most 15 seconds to stop. If a declared worker has a
+   * stop grace period of more than 10 seconds, the limit is 1.5 times the longest such period. See
+   * {@link #close(Duration)} for the details.
    */
   @Override
   public void close() {
-    close(Host.CLOSE_LIMIT);
+    close(Host.closeLimit(() -> requireMember().local().known()));
   }
 
   /**

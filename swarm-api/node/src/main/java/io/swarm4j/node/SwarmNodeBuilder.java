@@ -13,6 +13,7 @@ import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.assembly.NodeRuntimes;
+import io.swarm4j.internal.workers.WorkerOverview;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ClusterSpec;
@@ -623,6 +624,8 @@ public final class SwarmNodeBuilder {
             "the addresses of the members; they are required when clusterId is set")
         .orThrow();
     NodeSettings settings = settings();
+    new WorkerOverview(addedRuntimes, time.now())
+        .logInCluster(members == null ? List.of() : members.entries());
     NodeDirectory opened = NodeDirectory.open(directory, unlockKey);
     List<String> seeds = members == null ? managers : members.entries();
     SwarmNode node =

@@ -144,7 +144,8 @@ public final class DeclaredServices implements Reconciler {
     // start together thus get equal shares of the tasks, and the services survive when one node
     // replaces another.
     boolean complete = tx.nodes().stream().noneMatch(DeclaredServices::isAwaited);
-    boolean understood = decoded.values().stream().allMatch(Optional::isPresent);
+    boolean understood =
+        hasDescribedManager(tx) && decoded.values().stream().allMatch(Optional::isPresent);
     for (Service worker : workers) {
       if (complete && understood && !worker.isRemoved() && !declared.containsKey(key(worker))) {
         LOG.info("no node declares the worker {} any more: it is removed", worker.name());
@@ -166,6 +167,18 @@ public final class DeclaredServices implements Reconciler {
           }
         });
     refusals = refused;
+  }
+
+  /**
+   * Checks whether any manager has reported its declarations. After a restore, the only manager is
+   * a new node, which is down and reports nothing for as long as its application is starting.
+   */
+  private static boolean hasDescribedManager(State state) {
+    return state.nodes().stream()
+        .filter(node -> node.role() == Node.NodeRole.MANAGER)
+        .anyMatch(
+            node ->
+                node.description().images() != null || node.status().state() == NodeState.READY);
   }
 
   private Map<String, Candidates> declarations(Transaction tx) {

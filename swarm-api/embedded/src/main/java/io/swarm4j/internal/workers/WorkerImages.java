@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +28,26 @@ public final class WorkerImages {
   private WorkerImages() {}
 
   public static JvmImage singleton(Workers.Code<Lease> code) {
-    return new Image(CodeAdapter.originOf(code), task -> code.run(new TaskLease(task)));
+    return new Image(CodeAdapter.originOf(code), continuous(task -> code.run(new TaskLease(task))));
   }
 
   public static JvmImage sharded(int count, Workers.Code<Shard> code) {
-    return new Image(CodeAdapter.originOf(code), task -> code.run(new TaskShard(task, count)));
+    return new Image(
+        CodeAdapter.originOf(code), continuous(task -> code.run(new TaskShard(task, count))));
+  }
+
+  /** Returns an image that warns the first time that its code returns before its lease ends. */
+  private static JvmImage continuous(JvmImage code) {
+    AtomicBoolean warned = new AtomicBoolean();
+    return task -> {
+      code.run(task);
+      if (!task.stopping() && !warned.getAndSet(true)) {
+        LOG.warn(
+            "worker {} has returned while it held its lease, so it will be started again and again;"
+                + " end its code with lease.awaitEnd(), or declare it as a job or a schedule",
+            task.name());
+      }
+    };
   }
 
   public static JvmImage scheduled(Workers.Code<Call> code) {
