@@ -100,6 +100,11 @@ final class Meters implements AutoCloseable {
             .register(registry));
   }
 
+  /** Registers a timer without a histogram. */
+  Timer timer(String name, Tags tags, String description) {
+    return keep(Timer.builder(name).tags(tags).description(description).register(registry));
+  }
+
   <T> void time(
       String name,
       String description,

@@ -6,9 +6,11 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -49,6 +51,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
   private final ProcessMeters process;
 
   private final Map<ServiceId, ServiceMeters> services = new HashMap<>();
+  private final Map<ServiceId, RunMeters> runs = new HashMap<>();
   private AutoCloseable watch = () -> {};
   private boolean closed;
 
@@ -69,6 +72,8 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     View view = swarm.knownView();
     services.values().forEach(ServiceMeters::close);
     services.clear();
+    runs.values().forEach(RunMeters::close);
+    runs.clear();
     view.services().forEach(service -> change(null, service));
     followScopes(view);
     tasks.reset();
@@ -86,6 +91,10 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
       if (change.after() instanceof Task task) {
         if (!task.state().isBefore(TaskState.RUNNING) && change.before() instanceof Task before) {
           tasks.changed(before, task, commit.after());
+          RunMeters ofService = runs.get(task.serviceId());
+          if (ofService != null) {
+            ofService.changed(before, task);
+          }
         }
       } else if (change.after() instanceof Node node) {
         tasks.changed((Node) change.before(), node, commit.after());
@@ -94,6 +103,9 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
         Service after = (Service) change.after();
         change(before, after);
         state.changed(before, after);
+        if (before != null && after != null && runs.containsKey(after.id())) {
+          runs.get(after.id()).changed(before, after);
+        }
       } else if (change.latest() instanceof Scope) {
         followScopes(commit.after());
       }
@@ -121,6 +133,10 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
         gone.close();
         tasks.removed(latest.id());
       }
+      RunMeters ended = runs.remove(latest.id());
+      if (ended != null) {
+        ended.close();
+      }
     } else {
       services
           .computeIfAbsent(
@@ -134,7 +150,17 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
                       after.qualifiedName(),
                       () -> state.delayOf(id, swarm.time().now())))
           .set(after);
+      if (after.spec().mode().isJob() || WorkerLabels.isWorker(after.spec())) {
+        runs.computeIfAbsent(
+            after.id(),
+            id -> new RunMeters(meters, after, () -> areAllRunning(after), swarm.time()::now));
+      }
     }
+  }
+
+  private boolean areAllRunning(Service worker) {
+    return worker.spec().mode() instanceof ServiceMode.Replicated mode
+        && counts.of(worker.id(), TaskCounts.Phase.RUNNING) >= mode.replicas();
   }
 
   @Override

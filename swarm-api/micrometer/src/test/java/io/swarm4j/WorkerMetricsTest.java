@@ -1,0 +1,107 @@
+package io.swarm4j;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.swarm4j.internal.workers.Declaration;
+import io.swarm4j.micrometer.SwarmMetrics;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.sim.SimulatedImage;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class WorkerMetricsTest {
+  private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+
+  private double runs(String service, String outcome) {
+    return registry
+        .get("swarm.runs")
+        .tags("service", service, "outcome", outcome)
+        .counter()
+        .count();
+  }
+
+  private static double lastSuccess(SimpleMeterRegistry registry, String service) {
+    return registry.get("swarm.run.last.success.timestamp").tag("service", service).gauge().value();
+  }
+
+  private static SimulatedSwarm start(Workers.Builder builder) {
+    List<ServiceSpec> specs = builder.build().specs();
+    SimulatedSwarm sim =
+        SimulatedSwarm.builder()
+            .seed(1)
+            .managers(1)
+            .workers(0)
+            .image("swarm4j/worker/fine:scheduled", SimulatedImage.exits(Duration.ofSeconds(20), 0))
+            .image(
+                "swarm4j/worker/broken:scheduled", SimulatedImage.exits(Duration.ofSeconds(20), 1))
+            .image(
+                "swarm4j/worker/billing:singleton",
+                SimulatedImage.exits(Duration.ofSeconds(100), 1))
+            .start();
+    var runtime = sim.cluster().runtime("m1");
+    runtime.describeAs(
+        runtime.describe().withDeclared(specs.stream().map(Declaration::encode).toList()));
+    return sim;
+  }
+
+  @Test
+  void eachWorkerReportsItsOutcomesItsDurationAndItsLastSuccess() {
+    Workers.Builder workers =
+        Workers.builder()
+            .scheduled("fine", "@delay 1h", call -> {})
+            .scheduled("broken", "@delay 1h", call -> {})
+            .singleton("billing", lease -> {});
+    try (SimulatedSwarm sim = start(workers);
+        SwarmMetrics metrics = new SwarmMetrics(sim.swarm())) {
+      metrics.bindTo(registry);
+      sim.pass(Duration.ofMinutes(3));
+
+      assertThat(
+              List.of(
+                  runs("fine", "completed"), runs("broken", "failed"), runs("billing", "failed")))
+          .containsOnly(1.0);
+      assertThat(
+              List.of(
+                  runs("fine", "failed"),
+                  runs("broken", "completed"),
+                  lastSuccess(registry, "broken")))
+          .containsOnly(0.0);
+      assertThat(
+              registry
+                  .get("swarm.run.duration")
+                  .tag("service", "fine")
+                  .timer()
+                  .totalTime(TimeUnit.SECONDS))
+          .isBetween(20.0, 25.0);
+      assertThat(lastSuccess(registry, "billing")).isGreaterThan(lastSuccess(registry, "fine"));
+
+      SimpleMeterRegistry afterRestart = new SimpleMeterRegistry();
+      metrics.bindTo(afterRestart);
+      assertThat(lastSuccess(afterRestart, "fine"))
+          .isPositive()
+          .isEqualTo(lastSuccess(registry, "fine"));
+    }
+  }
+
+  @Test
+  void eachRunOfABacklogCountsOnce() {
+    Workers.Builder workers =
+        Workers.builder()
+            .scheduled("fine", "@every 5s", call -> {})
+            .customize("fine", spec -> spec.withJob(spec.job().withKeepRuns(2)));
+    try (SimulatedSwarm sim = start(workers);
+        SwarmMetrics metrics = new SwarmMetrics(sim.swarm())) {
+      metrics.bindTo(registry);
+      sim.pass(Duration.ofMinutes(3));
+
+      assertThat(runs("fine", "completed"))
+          .isPositive()
+          .isEqualTo(sim.swarm().services().get("fine").job().iteration() - 1);
+    }
+  }
+}
