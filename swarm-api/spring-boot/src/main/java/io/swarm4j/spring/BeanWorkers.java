@@ -9,11 +9,16 @@ import io.swarm4j.node.SwarmNode;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.DisposableBean;
@@ -22,6 +27,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -31,6 +37,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
@@ -49,6 +56,7 @@ final class BeanWorkers
         SmartLifecycle,
         ApplicationListener<ContextClosedEvent>,
         DisposableBean {
+  private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
 
   /**
    * The Spring lifecycle phase of the application's singletons, shards and jobs. They start after
@@ -62,6 +70,7 @@ final class BeanWorkers
   private final ConfigurableApplicationContext context;
   private final ConfigurableListableBeanFactory beans;
   private final WorkerGate gate;
+  private final WorkerProperties settings;
   private final KeepAlive keepAlive = new KeepAlive();
   private final CountDownLatch started = new CountDownLatch(1);
   private volatile @Nullable List<WorkerMethod> declared;
@@ -71,13 +80,14 @@ final class BeanWorkers
 
   BeanWorkers(ConfigurableApplicationContext context, WorkerGate gate) {
     this.gate = gate;
+    this.settings = WorkerProperties.of(context.getEnvironment());
     this.context = context;
     this.beans = context.getBeanFactory();
   }
 
   @Bean
-  static WorkerGate swarmWorkerGate() {
-    return new WorkerGate();
+  static WorkerGate swarmWorkerGate(Environment environment) {
+    return new WorkerGate(WorkerProperties.of(environment).runWorkers());
   }
 
   @Bean
@@ -91,7 +101,8 @@ final class BeanWorkers
       builder.version(version);
     }
     List<WorkerMethod> methods = methods();
-    methods.forEach(method -> method.declare(builder));
+    Map<String, WorkerMethod> taken = new HashMap<>();
+    methods.forEach(method -> method.declare(builder, taken));
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
     declared = methods;
     return builder.build();
@@ -99,19 +110,25 @@ final class BeanWorkers
 
   private List<WorkerMethod> methods() {
     List<WorkerMethod> methods = new ArrayList<>();
+    forEachMethod(
+        method -> !WorkerMethod.annotations(method).isEmpty(),
+        (name, method) -> methods.add(new WorkerMethod(beans, started, name, method)));
+    return methods;
+  }
+
+  /** Passes the matching methods of the application's beans to an action, with the bean's name. */
+  private void forEachMethod(MethodFilter filter, BiConsumer<String, Method> action) {
     for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
       Class<?> type =
           ScopedProxyUtils.isScopedTarget(name)
               ? null
               : AutoProxyUtils.determineTargetClass(beans, name);
       if (type != null && mayHaveWorkers(type)) {
-        MethodFilter annotated = method -> !WorkerMethod.annotations(method).isEmpty();
-        select(ClassUtils.getUserClass(type), annotated).stream()
+        select(ClassUtils.getUserClass(type), filter).stream()
             .sorted(Comparator.comparing(Method::toString))
-            .forEach(method -> methods.add(new WorkerMethod(beans, started, name, method)));
+            .forEach(method -> action.accept(name, method));
       }
     }
-    return methods;
   }
 
   private static boolean mayHaveWorkers(Class<?> type) {
@@ -141,6 +158,7 @@ final class BeanWorkers
       properties.rejectUnknownClusterProperties();
     }
     properties.warn();
+    forEachMethod(method -> method.getAnnotations().length > 0, WorkerWarnings::checkImport);
     List<WorkerMethod> methods = methods();
     if (!methods.isEmpty()) {
       // This starts the swarm even if beans are initialized lazily.
@@ -160,15 +178,16 @@ final class BeanWorkers
     }
   }
 
-  /** Returns whether the application context has started, so that its beans are ready. */
+  /** Returns whether the application has started far enough for its workers to run. */
   boolean hasStarted() {
-    return started.getCount() == 0;
+    return gate.isOpen();
   }
 
   @Override
   public void start() {
     running = true;
-    if (!hasStarted() && beans instanceof DefaultSingletonBeanRegistry singletons) {
+    boolean first = started.getCount() > 0;
+    if (first && beans instanceof DefaultSingletonBeanRegistry singletons) {
       // Registers a callback that stops the workers if the application's start fails after this
       // point. In that case Spring publishes no close event, and only destroys the beans in reverse
       // order of registration. This callback is registered last, so it runs before any bean is
@@ -176,20 +195,45 @@ final class BeanWorkers
       singletons.registerDisposableBean(getClass().getName() + ".workers", this::endWorkers);
     }
     started.countDown();
-    gate.open();
+    if (first) {
+      startWorkers();
+    }
     if (mustKeepRunning()) {
       keepAlive.start();
     }
   }
 
+  private void startWorkers() {
+    List<String> automatic =
+        gate.specs().stream().filter(WorkerSpecs::startsByItself).map(ServiceSpec::name).toList();
+    if (!settings.runWorkers()) {
+      LOG.info("this copy runs no workers, because swarm4j.run-workers is false");
+    } else if (settings.awaitReady() == null) {
+      WorkerWarnings.checkStartOrder(beans, automatic, this);
+    } else if (settings.awaitReady()) {
+      LOG.info("the workers {} wait for the ApplicationReadyEvent", automatic);
+      context.addApplicationListener(
+          event -> {
+            if (event instanceof ApplicationReadyEvent ready
+                && ready.getApplicationContext() == context) {
+              gate.open();
+            }
+          });
+      return;
+    }
+    gate.open();
+  }
+
   /**
    * Returns whether work can arrive after the application's main method has returned. Outside a
-   * cluster, only the application itself can call a job, so jobs alone do not count.
+   * cluster, only the application itself can call a job, so jobs alone do not count. A member whose
+   * workers are switched off keeps running, because it still votes.
    */
   private boolean mustKeepRunning() {
     List<ServiceSpec> workers = gate.specs();
     boolean calledByOthers = !workers.isEmpty() && hasMember(beans);
-    return (calledByOthers || workers.stream().anyMatch(WorkerSpecs::startsByItself))
+    return (calledByOthers
+            || (settings.runWorkers() && workers.stream().anyMatch(WorkerSpecs::startsByItself)))
         && !"false".equalsIgnoreCase(context.getEnvironment().getProperty(KEEP_ALIVE));
   }
 

@@ -1,6 +1,7 @@
 package io.swarm4j.spring;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -28,7 +29,10 @@ record ClusterProperties(
     @Nullable String listen,
     @Nullable String advertise,
     @Nullable String hostname,
-    @Nullable Duration failover) {
+    @Nullable Duration failover,
+    @Nullable String restoreFrom,
+    @Nullable String restoreKey,
+    @Nullable Instant restoreUntil) {
   static final String PREFIX = "swarm4j.cluster";
 
   /**
@@ -44,6 +48,8 @@ record ClusterProperties(
     listen = given(listen);
     advertise = given(advertise);
     hostname = given(hostname);
+    restoreFrom = given(restoreFrom);
+    restoreKey = given(restoreKey);
   }
 
   private static @Nullable String given(@Nullable String text) {

@@ -35,8 +35,9 @@ public @interface Cron {
 
   /**
    * The schedule, with six fields as in Spring's {@code @Scheduled} or with five fields as in
-   * {@code crontab}. The value may be a property placeholder. The value {@code -} disables the
-   * scheduled job.
+   * {@code crontab}. {@code @every 90s} is a fixed rate, and {@code @delay 90s} is a fixed delay
+   * after the end of each run. The value may be a property placeholder. The value {@code -}
+   * disables the scheduled job.
    *
    * @return the cron expression
    */
@@ -44,11 +45,12 @@ public @interface Cron {
 
   /**
    * The time zone of the schedule, which may be a property placeholder. The default is UTC rather
-   * than the machine's zone, because all members of the cluster must use the same zone.
+   * than the machine's zone, because all members of the cluster must use the same zone. The start
+   * warns if no zone is set and the zone of the JVM would give other due times.
    *
-   * @return the id of the time zone
+   * @return the id of the time zone, or an empty string for UTC
    */
-  String zone() default "UTC";
+  String zone() default "";
 
   /**
    * The name of the scheduled job, under which it appears in the swarm.

@@ -10,9 +10,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
@@ -33,9 +38,17 @@ final class PropertyCheck {
   private static final String ROOT = "swarm4j";
   private static final String CLUSTER = "cluster.";
   private static final List<String> KNOWN =
-      Stream.concat(names("", SwarmProperties.class), names(CLUSTER, ClusterProperties.class))
+      Stream.of(
+              names("", SwarmProperties.class),
+              names("", WorkerProperties.class),
+              names(CLUSTER, ClusterProperties.class))
+          .flatMap(names -> names)
           .toList();
+  private static final Set<String> SWITCHES =
+      Set.of("enabled", "workers.enabled", "scheduling.enabled");
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+}");
 
+  private final Environment environment;
   private final Map<String, Unread> unread = new LinkedHashMap<>();
   private final Set<Unread> misplacedMembers = new LinkedHashSet<>();
 
@@ -57,6 +70,7 @@ final class PropertyCheck {
   }
 
   PropertyCheck(Environment environment) {
+    this.environment = environment;
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
       if (source instanceof IterableConfigurationPropertySource names) {
         Object origin = source.getUnderlyingSource();
@@ -104,7 +118,8 @@ final class PropertyCheck {
     if (root == 0 && KNOWN.stream().anyMatch(known -> binds(key, known, variable))) {
       return null;
     }
-    Optional<String> meant = NameSuggestions.setting(key, KNOWN);
+    Optional<String> meant =
+        SWITCHES.contains(key) ? Optional.of("run-workers") : NameSuggestions.setting(key, KNOWN);
     if (meant.isEmpty() && key.contains(".")) {
       // Searches for a similar known property again, without the first segment of the key. The user
       // may have nested the property one level too deep.
@@ -201,5 +216,25 @@ final class PropertyCheck {
    */
   void warn() {
     unread.values().forEach(each -> LoggerFactory.getLogger(PropertyCheck.class).warn("{}", each));
+    KNOWN.forEach(name -> warnOfUnsetVariable(ROOT + "." + name));
+  }
+
+  /** Warns of a placeholder without a value, which Spring Boot binds as literal text. */
+  private void warnOfUnsetVariable(String property) {
+    String value =
+        Binder.get(environment)
+            .bind(property, Bindable.of(String.class), new IgnoreErrorsBindHandler())
+            .orElse("");
+    Matcher placeholder = PLACEHOLDER.matcher(value);
+    if (placeholder.find()) {
+      // A part of a real secret could look like a placeholder.
+      boolean hidden = property.contains("secret") && !placeholder.group().equals(value);
+      LoggerFactory.getLogger(PropertyCheck.class)
+          .warn(
+              "{} contains {} as literal text, because that variable is not set; set the variable,"
+                  + " or give the placeholder a default",
+              property,
+              hidden ? "a placeholder" : placeholder.group());
+    }
   }
 }

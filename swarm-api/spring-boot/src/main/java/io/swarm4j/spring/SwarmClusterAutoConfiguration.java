@@ -8,10 +8,12 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.time.AdjustableTime;
+import io.swarm4j.time.RealTime;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -131,7 +133,8 @@ class SwarmClusterAutoConfiguration {
     }
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
     try {
-      return builder.start();
+      return RestoreRequest.start(
+          builder, cluster, Objects.requireNonNull(swarm.dataDirectory()), new RealTime().now());
       // Adds the name of the Spring property to the error if the advertised address is invalid. The
       // address cannot be validated before the node starts, because it may be the name of a network
       // interface.
@@ -139,6 +142,14 @@ class SwarmClusterAutoConfiguration {
       boolean own =
           refused.faults().stream().anyMatch(each -> each.value().equals(cluster.advertise()));
       throw own ? named("advertise", refused) : refused;
+    } catch (SwarmException failed) {
+      if (String.valueOf(failed.getMessage()).contains("in use in this process")) {
+        LoggerFactory.getLogger(SwarmClusterAutoConfiguration.class)
+            .warn(
+                "a Consumer<SwarmNodeBuilder> must not call start or restore, because that starts a"
+                    + " second node; to restore a backup, set swarm4j.cluster.restore-from");
+      }
+      throw failed;
     }
   }
 
@@ -177,8 +188,9 @@ class SwarmClusterAutoConfiguration {
         "dns-name",
         cluster.dnsName(),
         name -> builder.members(name, Objects.requireNonNull(cluster.expected())));
+    set("secret", cluster.secret(), builder::secret);
     set(
-        "secret",
+        "accepted-secrets",
         cluster.secret(),
         secret -> builder.secret(secret, cluster.acceptedSecrets().toArray(String[]::new)));
     set("id", cluster.id(), builder::clusterId);
@@ -203,12 +215,17 @@ class SwarmClusterAutoConfiguration {
   }
 
   private static InvalidSpecException named(String name, InvalidSpecException refused) {
-    String property = ClusterProperties.PREFIX + "." + name;
     return new InvalidSpecException(
         refused.faults().stream()
             .map(fault -> name.equals("id") ? hidden(fault) : fault)
-            .map(fault -> fault.under(property))
+            .map(
+                fault ->
+                    new Fault(fault.code(), property(name, fault), fault.value(), fault.accepted()))
             .toList());
+  }
+
+  private static String property(String name, Fault fault) {
+    return ClusterProperties.PREFIX + "." + (fault.path().endsWith("expected") ? "expected" : name);
   }
 
   /**

@@ -15,6 +15,8 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -141,18 +143,27 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
   /**
    * Registers this method with the builder as a singleton, sharded worker, scheduled job or job,
    * according to its annotation.
+   *
+   * @param taken the methods that were declared before, by the lower-case names of their workers
    */
-  void declare(Workers.Builder builder) {
+  void declare(Workers.Builder builder, Map<String, WorkerMethod> taken) {
     try {
       if (annotation instanceof Singleton singleton) {
-        builder.singleton(name(singleton.name()), new AsCode<>());
+        builder.singleton(claim(singleton.name(), taken), new AsCode<>());
       } else if (annotation instanceof Sharded sharded) {
-        builder.sharded(name(sharded.name()), count(sharded), new AsCode<>());
+        builder.sharded(claim(sharded.name(), taken), count(sharded), new AsCode<>());
       } else if (annotation instanceof Job job) {
-        builder.job(name(job.name()), parameters, this);
+        builder.job(claim(job.name(), taken), parameters, this);
       } else if (annotation instanceof Cron cron && !resolve(cron.value()).equals("-")) {
+        String zone = resolve(cron.zone());
         builder.scheduled(
-            name(cron.name()), resolve(cron.value()), zone(resolve(cron.zone())), new AsCode<>());
+            claim(cron.name(), taken),
+            resolve(cron.value()),
+            zone(zone.isEmpty() ? "UTC" : zone),
+            new AsCode<>());
+        if (zone.isEmpty()) {
+          WorkerWarnings.checkDefaultZone(toString(), resolve(cron.value()));
+        }
         if (cron.skipMissedRuns()) {
           builder.skipMissedRuns(name(cron.name()));
         }
@@ -172,6 +183,19 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
       throw new DateTimeException(
           unknown.getMessage() + "; write a zone such as UTC or Europe/Berlin", unknown);
     }
+  }
+
+  private String claim(String given, Map<String, WorkerMethod> taken) {
+    String name = name(given);
+    WorkerMethod other = taken.putIfAbsent(name.toLowerCase(Locale.ROOT), this);
+    require(
+        other == null,
+        "the name '"
+            + name
+            + "' is also that of "
+            + other
+            + "; set the attribute name of one annotation to a name that no other worker has");
+    return name;
   }
 
   private String name(String given) {

@@ -1,0 +1,94 @@
+package io.swarm4j.spring;
+
+import io.swarm4j.Lease;
+import io.swarm4j.Workers;
+import io.swarm4j.internal.admission.CronCalendar;
+import io.swarm4j.model.JobSchedule;
+import io.swarm4j.time.RealTime;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.CommandLineRunner;
+import org.springframework.context.SmartLifecycle;
+
+/** Warns of declarations that are valid, but probably do not do what their author expects. */
+final class WorkerWarnings {
+  private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
+
+  private WorkerWarnings() {}
+
+  /** Warns of a method that looks like a worker, but has another library's {@code @Singleton}. */
+  static void checkImport(String bean, Method method) {
+    if (method.getReturnType() != void.class
+        && Stream.of(method.getParameterTypes()).noneMatch(Lease.class::isAssignableFrom)) {
+      return;
+    }
+    for (var annotation : method.getAnnotations()) {
+      Class<?> type = annotation.annotationType();
+      if (type.getSimpleName().equals("Singleton") && WorkerMethod.annotations(method).isEmpty()) {
+        LOG.warn(
+            "{}.{} of bean '{}' never runs, because its annotation is {}; import {} instead",
+            method.getDeclaringClass().getSimpleName(),
+            method.getName(),
+            bean,
+            type.getName(),
+            Singleton.class.getName());
+      }
+    }
+  }
+
+  /** Warns if a schedule without a zone is due at other times than with {@code @Scheduled}. */
+  static void checkDefaultZone(String method, String cron) {
+    ZoneId local = ZoneId.systemDefault();
+    Instant now = new RealTime().now();
+    if (Stream.of(now, now.plus(Duration.ofDays(182))).anyMatch(at -> differs(cron, local, at))) {
+      LOG.warn(
+          "{} runs in UTC, but @Scheduled would use this JVM's zone; set zone = \"{}\" or zone ="
+              + " \"UTC\" in the annotation",
+          method,
+          local);
+    }
+  }
+
+  private static boolean differs(String cron, ZoneId local, Instant at) {
+    JobSchedule schedule = JobSchedule.of(cron);
+    int offset = local.getRules().getOffset(at).getTotalSeconds();
+    Instant shifted = CronCalendar.INSTANCE.next(schedule, at.plusSeconds(offset));
+    return !schedule.cron().startsWith("@") // An interval does not depend on the zone.
+        && shifted != null
+        && !Objects.equals(CronCalendar.INSTANCE.next(schedule, at), shifted.minusSeconds(offset));
+  }
+
+  /** Warns if the application has beans that start after the workers' lifecycle phase. */
+  static void checkStartOrder(
+      ConfigurableListableBeanFactory beans, List<String> workers, SmartLifecycle own) {
+    Set<String> later = new TreeSet<>();
+    later.addAll(List.of(beans.getBeanNamesForType(ApplicationRunner.class, false, false)));
+    later.addAll(List.of(beans.getBeanNamesForType(CommandLineRunner.class, false, false)));
+    for (String name : beans.getBeanNamesForType(SmartLifecycle.class, false, false)) {
+      if (beans.getSingleton(name) instanceof SmartLifecycle bean
+          && bean.getPhase() > own.getPhase()
+          && bean.isAutoStartup()
+          && !bean.getClass().getName().startsWith("org.springframework.")) {
+        later.add(name);
+      }
+    }
+    if (!workers.isEmpty() && !later.isEmpty()) {
+      LOG.warn(
+          "the workers {} start before the beans {} have run; set swarm4j.await-ready=true to let"
+              + " the workers wait, or false to keep this order",
+          workers,
+          later);
+    }
+  }
+}

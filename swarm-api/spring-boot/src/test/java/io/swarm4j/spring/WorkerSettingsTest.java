@@ -1,0 +1,156 @@
+package io.swarm4j.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.Lease;
+import io.swarm4j.Swarm;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TimeZone;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+
+@Tag("slow")
+@Timeout(120)
+@ExtendWith(OutputCaptureExtension.class)
+class WorkerSettingsTest {
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  private static AnnotationConfigApplicationContext start(Class<?> bean, String... properties) {
+    AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    TestPropertyValues.of(properties).applyTo(context);
+    context.registerBean("shop", bean);
+    context.registerBean("migration", ApplicationRunner.class, () -> arguments -> {});
+    context.register(SwarmAutoConfiguration.class);
+    context.refresh();
+    return context;
+  }
+
+  static class Shop {
+    final CompletableFuture<Void> billed = new CompletableFuture<>();
+
+    @Singleton
+    void billing(Lease lease) throws InterruptedException {
+      billed.complete(null);
+      lease.awaitEnd();
+    }
+
+    @Job
+    String greet() {
+      return "hello";
+    }
+  }
+
+  @Test
+  void onePropertySwitchesAllWorkersOff(CapturedOutput log) {
+    try (var context = start(Shop.class, "swarm4j.run-workers=false")) {
+      assertThat(context.getBean(Swarm.class).services().list()).isEmpty();
+      assertThat(log).doesNotContain("unknown property swarm4j.run-workers");
+    }
+  }
+
+  @Test
+  void workersCanWaitUntilTheApplicationIsReady() throws Exception {
+    try (var context = start(Shop.class, "swarm4j.await-ready=true")) {
+      Swarm swarm = context.getBean(Swarm.class);
+      swarm.services().awaitConverged("billing", LIMIT);
+      assertThat(swarm.jobs().call("greet", Map.of(), LIMIT)).isEqualTo("hello");
+      assertThat(context.getBean(Shop.class).billed).isNotDone();
+
+      context.publishEvent(
+          new ApplicationReadyEvent(
+              new SpringApplication(), new String[0], context, Duration.ZERO));
+
+      context.getBean(Shop.class).billed.get();
+    }
+  }
+
+  static class Inject {
+    @Retention(RetentionPolicy.RUNTIME)
+    @interface Singleton {}
+  }
+
+  static class Mistakes {
+    final CountDownLatch migrations = new CountDownLatch(3);
+    final ExecutorService pool = Executors.newFixedThreadPool(8, work -> new Thread(work, "mail"));
+
+    @Inject.Singleton
+    void relay(Lease lease) {}
+
+    @Singleton
+    void migrate() {
+      pool.execute(migrations::countDown);
+    }
+
+    @Cron("0 0 0 31 2 *")
+    void never() {}
+
+    @Cron("0 30 2 * * *")
+    void nightly() {}
+
+    @Cron(value = "0 30 2 * * *", zone = "UTC")
+    void deliberate() {}
+
+    @Cron("0 */5 * * * *")
+    void frequent() {}
+  }
+
+  @Test
+  void eachSilentMistakeGetsOneWarningWithItsRemedy(CapturedOutput log) throws Exception {
+    TimeZone zone = TimeZone.getDefault();
+    TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));
+    try (var context = start(Mistakes.class, "swarm4j.enabled=false")) {
+      context.getBean(Mistakes.class).migrations.await();
+      context.getBean(Mistakes.class).pool.shutdown();
+    } finally {
+      TimeZone.setDefault(zone);
+    }
+
+    assertThat(log.getAll())
+        .containsPattern("Mistakes.relay .* import io.swarm4j.spring.Singleton")
+        .containsPattern("worker never: .* is never due")
+        .containsPattern("Mistakes.nightly .* set zone = .Europe/Berlin")
+        .containsPattern("nightly.* set swarm4j.data-directory")
+        .containsPattern("migration.* set swarm4j.await-ready=true")
+        .contains("swarm4j.enabled; did you mean swarm4j.run-workers?")
+        .containsOnlyOnce("runs in UTC")
+        .containsOnlyOnce("worker migrate.1 has returned")
+        .containsOnlyOnce("the threads [mail]");
+  }
+
+  @Test
+  void anUnsetVariableIsNamed(CapturedOutput log, @TempDir Path root) {
+    start(Shop.class, "swarm4j.data-directory=" + root + "/member-${NO_MEMBER}").close();
+
+    assertThat(log).contains("swarm4j.data-directory contains ${NO_MEMBER} as literal text");
+  }
+
+  static class SameName extends Shop {
+    @Job(name = "Billing")
+    void invoice() {}
+  }
+
+  @Test
+  void aDuplicateNameNamesBothMethods() {
+    assertThatThrownBy(() -> start(SameName.class))
+        .hasMessageContainingAll("Shop.billing", "SameName.invoice", "the attribute name");
+  }
+}
