@@ -18,6 +18,7 @@
     <module>modular</module>
     <module>spring-boot-3</module>
     <module>spring-boot-4</module>
+    <module>libraries</module>
     <module>cluster</module>
     <module>tomcat</module>
     <module>services</module>
