@@ -109,7 +109,7 @@ final class ExecutorTrace {
         case WRITE_FIELD -> assign(fields, step.variable(), previous);
         case READ_FIELD -> {
           if (isExecutor(step.descriptor())) {
-            value = fields.getOrDefault(step.variable(), false);
+            value = fields.computeIfAbsent(step.variable(), existing -> false);
           }
         }
         case CAST -> {

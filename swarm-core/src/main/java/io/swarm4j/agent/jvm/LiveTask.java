@@ -169,7 +169,9 @@ final class LiveTask implements JvmTask {
     Exit exit;
     synchronized (lock) {
       exit = plain.code() == 0 ? new Exit(0, false, "", plain.reason(), result) : plain;
-      boolean endedByItself = !teardown.isKilled() && (!stopping || exit.result() != null);
+      boolean endedByItself =
+          !teardown.isKilled()
+              && ((!stopping && leaseHeld.getAsBoolean()) || exit.result() != null);
       stopping = true;
       lock.notifyAll();
       if (outcome != null) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,10 @@ final class TaskCode {
   private static final String BEAN_FACTORY = "org.springframework.beans.factory.";
   private static final String DEFAULT_FACTORY =
       "java.util.concurrent.Executors$DefaultThreadFactory";
+
+  /** Matches the descriptor of a method that is written for one task, not for shared use. */
+  private static final Pattern TAKES_TASK =
+      Pattern.compile("Lio/swarm4j/(Lease|Shard|Call|agent/jvm/JvmTask);");
 
   private final List<Class<?>> origins;
   private final Map<String, ClassCode> classes = new ConcurrentHashMap<>();
@@ -86,7 +91,10 @@ final class TaskCode {
         new ExecutorTrace(
             name -> read(user, name),
             stack.stream().anyMatch(frame -> frame.getClassName().equals(DEFAULT_FACTORY)));
-    return own.stream().limit(own.size() - 1L).noneMatch(trace::initializesLazily)
+    return own.stream()
+            .limit(own.size() - 1L)
+            .filter(frame -> !TAKES_TASK.matcher(frame.getDescriptor()).find())
+            .noneMatch(trace::initializesLazily)
         && (!pooled || trace.callsNewExecutor(own));
   }
 
