@@ -136,12 +136,12 @@ class SwarmClusterAutoConfigurationTest {
         "swarm4j.cluster.dns-name=localhost|swarm4j.cluster.expected",
         "swarm4j.cluster.secret=too short|at least 16 characters",
         "swarm4j.cluster.secret=${A_VARIABLE_THAT_IS_NOT_SET}|unresolved placeholder",
-        "swarm4j.cluster.id=shop|ClusterId",
+        "swarm4j.cluster.id=shop|swarm4j.cluster.id:",
         "swarm4j.cluster.id=too short|swarm4j.cluster.id",
         "swarm4j.cluster.advertise=a b|swarm4j.cluster.advertise",
         "swarm4j.cluster.listen=127.0.0.1:port|swarm4j.cluster.listen",
         "swarm4j.cluster.members=127.0.0.1:port|swarm4j.cluster.members",
-        "swarm4j.cluster.accepted-secrets=too short|swarm4j.cluster.secret",
+        "swarm4j.cluster.accepted-secrets=too short|swarm4j.cluster.accepted-secrets:",
         "swarm4j.cluster.failover=1ms|swarm4j.cluster.failover",
         "swarm4j.data-directory=|swarm4j.data-directory",
         "swarm4j.workers=2|swarm4j.workers"
@@ -220,9 +220,21 @@ class SwarmClusterAutoConfigurationTest {
   void emptyPropertiesAreLeftOut() {
     assertThat(
             new ClusterProperties(
-                List.of("a", ""), "", null, "", "s", List.of(""), "", " ", "", null))
+                List.of("a", ""), "", null, "", "s", List.of(""), "", " ", "", null, "", "", null))
         .isEqualTo(
             new ClusterProperties(
-                List.of("a"), null, null, null, "s", List.of(), null, null, null, null));
+                List.of("a"),
+                null,
+                null,
+                null,
+                "s",
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null));
   }
 }
