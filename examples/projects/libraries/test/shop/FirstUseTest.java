@@ -187,7 +187,7 @@ class FirstUseTest {
         assertThat(swarm.jobs().await("work", 1, LIMIT).state()).isEqualTo(JobRun.State.COMPLETED);
       } else {
         NodeId node = swarm.view().task(first.task().id()).nodeId();
-        swarm.nodes().drain(node.toString());
+        swarm.nodes().drain(node.toString(), LIMIT);
         assertThat(worker.successor.get().token()).isGreaterThan(first.token());
       }
 
