@@ -24,8 +24,6 @@
     <former.factories>
       io.swarm4j.model.ClusterSpec:18
       io.swarm4j.model.JobPolicy:6
-      io.swarm4j.model.ClusterSpec:18
-      io.swarm4j.model.JobPolicy:6
       io.swarm4j.model.ClusterSpec:19
       io.swarm4j.model.NodeDescription:11
       io.swarm4j.model.NodeDescription:16
