@@ -161,7 +161,7 @@ public final class ForwardedWrites implements Reconciler {
     List<Premise> premises = request.premises();
     return switch (check) {
       case ALREADY_REFUSED -> refused.contains(request.number());
-      case BELOW_HORIZON -> RequestReceipts.horizon(tx) > request.base();
+      case BELOW_HORIZON -> RequestReceipts.mayBeDeleted(tx, request.base());
       case WRITTEN_OBJECT_CHANGED ->
           request.changes().size() == 0 || firstChangedObject(tx, request) != null;
       case READ_CHANGED -> !ValidatedRead.hold(request.reads(), tx);

@@ -298,7 +298,7 @@ public final class Forwarder implements AutoCloseable {
         }
         boolean disproved =
             applied.sawEveryCommit(write.base(), manager.store().view().revision())
-                || (earlier.getsReceipt() && RequestReceipts.horizon(tx) <= write.base());
+                || (earlier.getsReceipt() && !RequestReceipts.mayBeDeleted(tx, write.base()));
         if (!disproved) {
           throw RequestReceipts.outcomeUnknown();
         }

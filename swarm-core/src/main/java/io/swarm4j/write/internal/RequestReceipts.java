@@ -95,10 +95,18 @@ public final class RequestReceipts {
   }
 
   /**
+   * Checks whether the receipt of a request that is based on the given revision may have been
+   * deleted. If so, a missing receipt does not prove that the request has not committed.
+   */
+  static boolean mayBeDeleted(State state, long base) {
+    return horizon(state) > base;
+  }
+
+  /**
    * Returns the highest revision whose receipt has been deleted, or 0 if no receipt has been
    * deleted. A receipt is a stored record that a request was applied.
    */
-  static long horizon(State state) {
+  private static long horizon(State state) {
     Supplier<Optional<StoredRecord>> read =
         () -> Optional.ofNullable(Confinement.whole(state).record(HORIZON.id()));
     // Keeps this read out of the transaction's read set. If a follower forwards the transaction,

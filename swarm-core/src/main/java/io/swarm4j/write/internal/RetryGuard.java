@@ -56,7 +56,7 @@ public final class RetryGuard {
       return false;
     }
     return horizonIsMaintained
-        ? RequestReceipts.horizon(state) > base
+        ? RequestReceipts.mayBeDeleted(state, base)
         : MonotonicTime.now(time).isAfter(firstWrite.plus(RequestReceipts.WRITE_RETENTION));
   }
 
