@@ -2,15 +2,23 @@ package io.swarm4j.sim;
 
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.ForwardingLoop;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A loop of a simulated machine's process. Work that becomes due while the process is paused is
  * deferred until it resumes.
  */
-record PausableLoop(Loop loop, SimulatedMachine machine) implements Loop {
+final class PausableLoop extends ForwardingLoop {
+  private final Loop loop;
+  final SimulatedMachine machine;
+
+  PausableLoop(Loop loop, SimulatedMachine machine) {
+    super(loop);
+    this.loop = loop;
+    this.machine = machine;
+  }
 
   /**
    * Returns the underlying virtual-time loop of a pausable loop, or the argument itself if it is
@@ -47,25 +55,5 @@ record PausableLoop(Loop loop, SimulatedMachine machine) implements Loop {
     } else {
       task.run();
     }
-  }
-
-  @Override
-  public Instant now() {
-    return loop.now();
-  }
-
-  @Override
-  public long nanoTime() {
-    return loop.nanoTime();
-  }
-
-  @Override
-  public boolean isCurrent() {
-    return loop.isCurrent();
-  }
-
-  @Override
-  public void close() {
-    loop.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.swarm4j.time;
 
 import io.swarm4j.time.internal.AdvancingLoop;
+import io.swarm4j.time.internal.ForwardingLoop;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -150,12 +151,11 @@ public final class AdjustableTime implements Time {
     return real.newThreads(name, group);
   }
 
-  private final class AdjustedLoop implements AdvancingLoop {
-    private final Loop loop;
+  private final class AdjustedLoop extends ForwardingLoop implements AdvancingLoop {
     private final List<Runnable> own = new CopyOnWriteArrayList<>();
 
     AdjustedLoop(Loop loop) {
-      this.loop = loop;
+      super(loop);
     }
 
     @Override
@@ -165,7 +165,7 @@ public final class AdjustableTime implements Time {
 
     @Override
     public Timer onAdvance(Runnable task) {
-      Runnable listener = () -> loop.execute(task);
+      Runnable listener = () -> execute(task);
       own.add(listener);
       listeners.add(listener);
       return () -> {
@@ -175,34 +175,14 @@ public final class AdjustableTime implements Time {
     }
 
     @Override
-    public void execute(Runnable task) {
-      loop.execute(task);
-    }
-
-    @Override
-    public Timer schedule(Duration delay, Runnable task) {
-      return loop.schedule(delay, task);
-    }
-
-    @Override
     public Instant now() {
       return AdjustableTime.this.now();
     }
 
     @Override
-    public long nanoTime() {
-      return loop.nanoTime();
-    }
-
-    @Override
-    public boolean isCurrent() {
-      return loop.isCurrent();
-    }
-
-    @Override
     public void close() {
       listeners.removeAll(own);
-      loop.close();
+      super.close();
     }
   }
 }

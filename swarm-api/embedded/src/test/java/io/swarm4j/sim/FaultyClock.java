@@ -1,7 +1,7 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.testing.ForwardingLoop;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.ForwardingLoop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,8 +32,8 @@ final class FaultyClock extends ForwardingLoop {
   }
 
   private static void countPauses(PausableLoop process, AtomicLong missed) {
-    missed.addAndGet(process.machine().paused ? TICK.toNanos() : 0);
-    process.loop().schedule(TICK, () -> countPauses(process, missed));
+    missed.addAndGet(process.machine.paused ? TICK.toNanos() : 0);
+    PausableLoop.unwrap(process).schedule(TICK, () -> countPauses(process, missed));
   }
 
   @Override

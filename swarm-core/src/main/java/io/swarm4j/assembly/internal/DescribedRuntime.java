@@ -1,93 +1,24 @@
 package io.swarm4j.assembly.internal;
 
-import io.swarm4j.agent.Container;
-import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.Runtime;
-import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.Volumes;
-import io.swarm4j.model.ContainerSpec;
-import io.swarm4j.model.Fault;
+import io.swarm4j.agent.internal.ForwardingRuntime;
 import io.swarm4j.model.NodeDescription;
-import io.swarm4j.model.ScopeId;
-import io.swarm4j.model.TaskId;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a runtime and adds the node's own details, such as its name, labels and credentials, to the
  * runtime's description.
  */
-record DescribedRuntime(UnaryOperator<NodeDescription> completion, Runtime runtime)
-    implements Runtime {
+final class DescribedRuntime extends ForwardingRuntime {
+  private final UnaryOperator<NodeDescription> completion;
 
-  @Override
-  public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
-    return runtime.deleteVolumes(scope, name);
-  }
-
-  @Override
-  public CompletionStage<List<Volumes.Held>> heldVolumes() {
-    return runtime.heldVolumes();
-  }
-
-  @Override
-  public List<ImageUse> imageUses() {
-    return runtime.imageUses();
-  }
-
-  @Override
-  public void releaseImages(Set<ImageUse> unneeded, Set<ImageUse> abandoned) {
-    runtime.releaseImages(unneeded, abandoned);
-  }
-
-  @Override
-  public void releaseImages(
-      Set<ImageUse> unneeded, Set<ImageUse> abandoned, Set<ImageUse> superseded) {
-    runtime.releaseImages(unneeded, abandoned, superseded);
+  DescribedRuntime(UnaryOperator<NodeDescription> completion, Runtime runtime) {
+    super(runtime);
+    this.completion = completion;
   }
 
   @Override
   public NodeDescription describe() {
-    return completion.apply(runtime.describe());
-  }
-
-  @Override
-  public Optional<String> outage() {
-    return runtime.outage();
-  }
-
-  @Override
-  public Container create(TaskContext task) {
-    return runtime.create(task);
-  }
-
-  @Override
-  public List<Fault> unanswerable(ContainerSpec spec) {
-    return runtime.unanswerable(spec);
-  }
-
-  @Override
-  public Volumes volumes() {
-    return runtime.volumes();
-  }
-
-  @Override
-  public CompletionStage<List<Container>> recover() {
-    return runtime.recover();
-  }
-
-  @Override
-  public Map<TaskId, AutoCloseable> silence() {
-    return runtime.silence();
-  }
-
-  @Override
-  public void close() {
-    runtime.close();
+    return completion.apply(super.describe());
   }
 }

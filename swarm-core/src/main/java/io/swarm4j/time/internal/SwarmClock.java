@@ -1,7 +1,6 @@
 package io.swarm4j.time.internal;
 
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class is thread-safe.
  */
-public final class SwarmClock implements Loop {
+public final class SwarmClock extends ForwardingLoop {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmClock.class);
 
   /**
@@ -92,6 +91,7 @@ public final class SwarmClock implements Loop {
    * clock times of other managers.
    */
   public SwarmClock(Loop delegate) {
+    super(delegate);
     this.delegate = delegate;
   }
 
@@ -334,29 +334,4 @@ public final class SwarmClock implements Loop {
    *     estimate, or null if its reports agree with the estimate
    */
   private record RemoteClock(Instant origin, @Nullable MonotonicTime behindSince) {}
-
-  @Override
-  public long nanoTime() {
-    return delegate.nanoTime();
-  }
-
-  @Override
-  public void execute(Runnable task) {
-    delegate.execute(task);
-  }
-
-  @Override
-  public Timer schedule(Duration delay, Runnable task) {
-    return delegate.schedule(delay, task);
-  }
-
-  @Override
-  public boolean isCurrent() {
-    return delegate.isCurrent();
-  }
-
-  @Override
-  public void close() {
-    delegate.close();
-  }
 }

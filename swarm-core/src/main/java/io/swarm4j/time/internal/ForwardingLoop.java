@@ -1,11 +1,11 @@
-package io.swarm4j.testing;
+package io.swarm4j.time.internal;
 
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Forwards each call to another loop. A test overrides the methods that it observes or breaks. */
+/** Forwards each call to another loop. A decorator overrides the methods that it changes. */
 public abstract class ForwardingLoop implements Loop {
   private final Loop loop;
 
