@@ -28,15 +28,17 @@ final class Adoption {
   private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
   private static final List<String> WORTH_KEEPING = List.of("running", "paused", "exited");
 
-  private final DockerRuntime runtime;
+  private final ManagedContainers managed;
+  private final ServerTools server;
   private final ContainerTools tools;
   private final Map<String, DockerContainer> adopted = new LinkedHashMap<>();
   private final Map<TaskId, StandaloneContainer> guests = new LinkedHashMap<>();
   private final Map<String, CompletionStage<Void>> removals = new LinkedHashMap<>();
 
-  Adoption(DockerRuntime runtime) {
-    this.runtime = runtime;
-    this.tools = runtime.tools();
+  Adoption(ManagedContainers managed) {
+    this.managed = managed;
+    this.server = managed.server();
+    this.tools = server.common();
   }
 
   /**
@@ -45,17 +47,17 @@ final class Adoption {
    * but does not wait for the removals to finish.
    */
   Adoption scanContainers() {
-    Set<TaskId> kept = new HashSet<>(runtime.tasks());
-    for (Container found : tools.onEngine().all()) {
-      TaskId task = tools.onEngine().task(found).orElse(null);
+    Set<TaskId> kept = new HashSet<>(managed.tasks());
+    for (Container found : server.owned().all()) {
+      TaskId task = server.owned().task(found).orElse(null);
       if (task != null && found.getMounts() != null) {
-        tools.files().found(task, sources(found));
+        server.files().found(task, sources(found));
       }
       if (task == null) {
         Optional.ofNullable(StandaloneLabels.task(found.getLabels()))
             .ifPresent(each -> adoptStandaloneContainer(each, null));
       } else if (kept.contains(task)
-          || runtime.knows(found.getId())
+          || managed.knows(found.getId())
           || removals.containsKey(found.getId())) {
         LOG.trace(
             "container={} is skipped because this process already manages it or is removing it",
@@ -64,12 +66,12 @@ final class Adoption {
         kept.add(task);
       } else {
         String name = ContainerNames.shown(found.getNames()[0]);
-        removals.put(found.getId(), tools.removals().remove(found.getId(), task, name).tried());
+        removals.put(found.getId(), server.removals().remove(found.getId(), task, name).tried());
       }
     }
-    if (tools.kernel() != null) {
+    if (server.kernel() != null) {
       new StandaloneEndpoints(tools.engine())
-          .added(found -> tools.onEngine().task(found).isPresent())
+          .added(found -> server.owned().task(found).isPresent())
           .forEach(this::adoptStandaloneContainer);
     }
     return this;
@@ -84,12 +86,12 @@ final class Adoption {
    * removals, because the engine cannot remove a network that still has a container.
    */
   private boolean cleanUp() {
-    tools.cleanup().keepOnly(runtime.tasks());
+    server.cleanup().keepOnly(managed.tasks());
     return true;
   }
 
   private void adoptStandaloneContainer(TaskId task, @Nullable String addedTo) {
-    guests.computeIfAbsent(task, first -> runtime.guest(task, addedTo)).poll();
+    guests.computeIfAbsent(task, first -> managed.guest(task, addedTo)).poll();
   }
 
   /**
@@ -118,17 +120,17 @@ final class Adoption {
       if (!WORTH_KEEPING.contains(status)) {
         return false;
       }
-      if (tools.onEngine().hasDeadSocket(found)) {
+      if (server.owned().hasDeadSocket(found)) {
         LOG.info(
             "container={} will be replaced because the API socket that it mounts was closed when"
                 + " the node stopped",
             found.getName());
         return false;
       }
-      DockerContainer container = runtime.adopt(task, found);
+      DockerContainer container = managed.adopt(task, found);
       adopted.put(id, container);
       Integer pid = found.getState().getPid();
-      tools
+      server
           .networking()
           .adopted(task, pid == null ? 0 : pid, found.getNetworkSettings().getNetworks().keySet());
       container.poll();

@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * the container's log shows that the kernel rejected the executable. The exit code is not enough
  * evidence, because the program itself may have returned it.
  */
-final class ContainerExits {
+record ContainerExits(ContainerTools tools) {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerExits.class);
   private static final String REFUSED_BY_KERNEL = "exec format error";
 
@@ -39,16 +38,6 @@ final class ContainerExits {
    * After a longer run, the message must refer to some other program.
    */
   private static final Duration MAX_IMMEDIATE_EXIT = Duration.ofSeconds(30);
-
-  private final EngineContainers containers;
-  private final EngineImages images;
-  private final Supplier<Platform> node;
-
-  ContainerExits(EngineContainers containers, EngineImages images, Supplier<Platform> node) {
-    this.containers = containers;
-    this.images = images;
-    this.node = node;
-  }
 
   /**
    * Returns the exit code of an exited container, and the reason why it exited.
@@ -104,7 +93,7 @@ final class ContainerExits {
         new Platform(
             Objects.requireNonNullElse(image.getOs(), ""),
             HostFacts.architecture(Objects.requireNonNullElse(image.getArch(), "")));
-    Platform here = node.get();
+    Platform here = tools.description().latest().platform();
     return built.equals(here)
         ? Optional.empty()
         : Optional.of(new Reason.ForeignPlatform(built, here));
@@ -126,7 +115,7 @@ final class ContainerExits {
    */
   private @Nullable InspectImageResponse imageOf(InspectContainerResponse found) {
     try {
-      return images.find(found.getImageId()).orElse(null);
+      return tools.images().find(found.getImageId()).orElse(null);
     } catch (RuntimeException failure) {
       LOG.debug("the image of container={} could not be inspected", found.getName(), failure);
       return null;
@@ -139,7 +128,7 @@ final class ContainerExits {
    */
   private String logTail(String container) {
     try {
-      return containers.logTail(container);
+      return tools.onEngine().logTail(container);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       return "";

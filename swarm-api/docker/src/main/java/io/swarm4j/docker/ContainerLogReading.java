@@ -178,7 +178,7 @@ final class ContainerLogReading implements AutoCloseable {
    * is unreachable or the container is still running, and otherwise runs {@code atEnd}.
    */
   private void after(@Nullable Throwable cause, Runnable atEnd) {
-    if (tools.released().getAsBoolean()) {
+    if (tools.isClosed()) {
       atEnd.run();
     } else if (cause != null && EngineFailures.isOutage(cause)) {
       resumeLater();

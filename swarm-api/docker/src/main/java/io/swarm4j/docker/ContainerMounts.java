@@ -5,14 +5,14 @@ import com.github.dockerjava.api.model.BindPropagation;
 import com.github.dockerjava.api.model.DockerObject;
 import com.github.dockerjava.api.model.DockerObjectAccessor;
 import com.github.dockerjava.api.model.Driver;
+import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.TmpfsOptions;
 import com.github.dockerjava.api.model.VolumeOptions;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Mount;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +25,9 @@ import java.util.function.Predicate;
  * a bind mount exists, because the engine does that.
  */
 final class ContainerMounts {
+  /** The option with which a bind mount asks the engine to create its missing source. */
+  static final String CREATE_SOURCE = "CreateMountpoint";
+
   private ContainerMounts() {}
 
   /**
@@ -52,10 +55,14 @@ final class ContainerMounts {
   }
 
   /**
-   * Fails the task if a mount uses an option that the engine is too old to support. The engine
-   * would silently ignore the option, and the task could get more access than its spec allows.
+   * Fails the task if a mount uses an option that the engine does not support. The engine would
+   * silently ignore the option, and the task could get more access than its spec allows.
    */
-  static void requireKnown(List<Mount> mounts, EngineConnection engine) {
+  static void requireSupported(
+      List<Mount> mounts, List<TaskFile> files, EngineConnection engine, EngineSettings settings) {
+    if (engine.isPodman()) {
+      PodmanMounts.requireSupported(mounts, files, settings);
+    }
     for (Mount mount : mounts) {
       if (mount.options().contains("ReadOnlyForceRecursive") && !engine.supportsApi(1, 44)) {
         throw tooOld(mount, "ReadOnlyForceRecursive", 25);
@@ -83,22 +90,17 @@ final class ContainerMounts {
   }
 
   /**
-   * Returns the container's mounts in the Engine API's format. The mounts of the spec come first,
-   * followed by a bind mount for each of the given files.
+   * Sets the mounts of a container that is about to be created. On Podman, this method blocks while
+   * it creates the missing volumes.
    */
-  static List<com.github.dockerjava.api.model.Mount> of(
-      List<Mount> mounts, Map<String, Path> files, Predicate<String> writable) {
-    List<com.github.dockerjava.api.model.Mount> all = new ArrayList<>();
-    mounts.forEach(mount -> all.add(mount(mount)));
-    files.forEach(
-        (target, source) ->
-            all.add(
-                new com.github.dockerjava.api.model.Mount()
-                    .withType(MountType.BIND)
-                    .withSource(source.toString())
-                    .withTarget(target)
-                    .withReadOnly(!writable.test(target))));
-    return all;
+  static void applyTo(HostConfig config, List<Mount> mounts, EngineConnection engine) {
+    if (engine.isPodman()) {
+      PodmanMounts.provideVolumes(mounts, engine);
+    }
+    Predicate<Mount> isLegacy = mount -> LegacyBinds.isNeededFor(mount, engine);
+    config
+        .withMounts(mounts.stream().filter(isLegacy.negate()).map(ContainerMounts::mount).toList())
+        .withBinds(mounts.stream().filter(isLegacy).map(LegacyBinds::of).toList());
   }
 
   private static com.github.dockerjava.api.model.Mount mount(Mount mount) {

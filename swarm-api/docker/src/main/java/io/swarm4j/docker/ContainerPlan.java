@@ -43,15 +43,23 @@ record ContainerPlan(
     List<Mount> mounts,
     Map<String, Path> files) {
 
+  /**
+   * Returns the settings for one of the engine's networks, without name servers, hosts or ports.
+   */
+  static Attachments onNetwork(String mode) {
+    return new Attachments(mode, List.of(), List.of(), Map.of(), List.of());
+  }
+
   private ContainerSpec spec() {
     return context.service().task().container();
   }
 
   /**
-   * Copies the task's settings into the create command. The network endpoints are not included, and
-   * the caller must add them.
+   * Returns the command that creates the task's container. This method may block. The network
+   * endpoints are not included, and the caller must add them.
    */
-  CreateContainerCmd applyTo(CreateContainerCmd command) {
+  CreateContainerCmd command(EngineConnection engine, String image) {
+    CreateContainerCmd command = engine.create(image);
     ContainerSpec spec = spec();
     command
         .withName(ContainerNames.of(context))
@@ -61,7 +69,7 @@ record ContainerPlan(
         .withStdinOpen(spec.openStdin())
         .withStopTimeout((int) Math.min(Integer.MAX_VALUE, spec.effectiveStopGrace().toSeconds()))
         .withExposedPorts(exposedPorts())
-        .withHostConfig(hostConfig());
+        .withHostConfig(hostConfig(engine));
     // On the host network, a container keeps the host's name unless the spec sets a hostname.
     if (spec.hostname() != null || !networks.mode().equals("host")) {
       command.withHostName(ContainerHostName.of(context.hostname(), spec.hostname() != null));
@@ -122,14 +130,13 @@ record ContainerPlan(
         port.target(), InternetProtocol.parse(port.protocol().name().toLowerCase(Locale.ROOT)));
   }
 
-  private HostConfig hostConfig() {
+  private HostConfig hostConfig(EngineConnection engine) {
     ContainerSpec spec = spec();
     HostConfig config =
         HostConfig.newHostConfig()
             .withNetworkMode(networks.mode())
             .withPortBindings(portBindings())
             .withExtraHosts(hosts())
-            .withMounts(ContainerMounts.of(mounts, files, this::isWritable))
             .withReadonlyRootfs(spec.readOnly())
             .withPrivileged(spec.privileges().privileged())
             .withCapAdd(capabilities(spec.privileges().capabilitiesAdd()))
@@ -150,6 +157,11 @@ record ContainerPlan(
     if (spec.init() != null) {
       config.withInit(spec.init());
     }
+    List<Mount> all = new ArrayList<>(mounts);
+    files.forEach(
+        (target, source) ->
+            all.add(Mount.bind(source.toString(), target).withReadOnly(!isWritable(target))));
+    ContainerMounts.applyTo(config, all, engine);
     AssignedDevices.addTo(config, context.task().assigned());
     dns(config);
     resources(config);

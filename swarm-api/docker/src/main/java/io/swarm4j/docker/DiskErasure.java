@@ -20,11 +20,13 @@ import java.util.concurrent.CompletableFuture;
  */
 final class DiskErasure {
   private final EngineSession session;
+  private final EngineConnection engine;
   private final Set<TaskId> running = new HashSet<>();
   private final Map<String, Mount> volumes = new LinkedHashMap<>();
   private CompletableFuture<Boolean> round = new CompletableFuture<>();
 
-  DiskErasure(EngineSession session) {
+  DiskErasure(EngineSession session, EngineConnection engine) {
+    this.engine = engine;
     this.session = session;
   }
 
@@ -73,8 +75,7 @@ final class DiskErasure {
       return;
     }
     CreateContainerCmd command = session.helper("erase");
-    Objects.requireNonNull(command.getHostConfig())
-        .withMounts(ContainerMounts.of(mounts, Map.of(), file -> false));
+    ContainerMounts.applyTo(Objects.requireNonNull(command.getHostConfig()), mounts, engine);
     HelperContainer helper = session.start(command, Map.of());
     try (helper) {
       for (Mount mount : mounts) {

@@ -3,17 +3,17 @@ package io.swarm4j.docker;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.model.ExposedPort;
-import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.agent.HealthCallback;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.LogSink;
-import io.swarm4j.agent.ProcessTable;
-import io.swarm4j.agent.SteppedContainer;
+import io.swarm4j.agent.NetProbe;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.LastUsage;
+import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.docker.ContainerLifecycle.Ending;
 import io.swarm4j.docker.ContainerLifecycle.Progress;
 import io.swarm4j.model.HealthCheck;
@@ -23,7 +23,10 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.network.NetworkLookup;
-import io.swarm4j.time.internal.Callbacks;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,49 +43,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one task as a container on a Docker or Podman engine.
- *
- * <p>This class holds the container's id, its image and its {@link ContainerLifecycle}. {@link
- * SteppedContainer} orders the lifecycle steps on the runtime's loop. Each step calls the engine on
- * a worker thread, and engine events arrive on yet another thread, so the shared fields are
- * volatile or atomic.
+ * Runs one task of a server in a container of its own. This class holds the container's id and its
+ * {@link ContainerLifecycle}.
  *
  * <p>A running container is not polled. Its exit and health are learned from the engine's events,
  * and it is inspected again after every outage. Calls to the engine are retried during an outage,
  * so each step must tolerate that an unanswered call has already taken effect.
  */
-final class DockerContainer extends SteppedContainer {
+final class DockerContainer extends EngineTask {
   private static final Logger LOG = LoggerFactory.getLogger(DockerContainer.class);
-  private static final String DEFAULT_SIGNAL = "SIGTERM";
-  private static final int KILLED = 137;
   private static final int MAX_RECREATIONS = 2;
 
-  private final ContainerTools tools;
-  private final Registry registry;
+  private final ServerTools server;
+  private final ManagedContainers registry;
   private final ContainerLifecycle lifecycle;
-  private final String name;
   private final @Nullable TaskContext context;
-  private final CompletableFuture<Optional<String>> readable = new CompletableFuture<>();
   private final AtomicInteger pendingInspections = new AtomicInteger();
   private final EngineHealth health = new EngineHealth();
-  private final ContainerProbes probes;
-  private final LastUsage lastUsage = new LastUsage();
   private volatile @Nullable String id;
   private volatile @Nullable AutoCloseable pull;
-  private volatile @Nullable InspectImageResponse image;
   private volatile Consumer<Reason> progress = reason -> {};
+  private volatile @Nullable InetAddress source;
   private volatile Details details = Details.UNKNOWN;
-
-  /** Keeps track of the containers of a runtime, so that the engine's events reach them. */
-  interface Registry {
-    void created(String id, DockerContainer container);
-
-    /** Forgets an id whose container has disappeared before its start, and is created again. */
-    void forget(String id);
-
-    /** Releases the files and networks of a task whose container is gone. This method blocks. */
-    void removed(DockerContainer container, @Nullable String id);
-  }
 
   /**
    * The results of the inspection that follows the start.
@@ -97,7 +79,7 @@ final class DockerContainer extends SteppedContainer {
       boolean exclusive,
       String stopSignal,
       @Nullable ContainerMeter meter) {
-    static final Details UNKNOWN = new Details(null, false, false, true, DEFAULT_SIGNAL, null);
+    static final Details UNKNOWN = new Details(null, false, false, true, "", null);
   }
 
   /**
@@ -108,47 +90,42 @@ final class DockerContainer extends SteppedContainer {
       new ContainerLogReading.Source() {
         @Override
         public String id() {
-          return knownId();
+          return containerId();
         }
 
         @Override
         public CompletionStage<Boolean> runs() {
           return lifecycle.hasEnded()
               ? CompletableFuture.completedFuture(false)
-              : tools
+              : server
                   .inspections()
                   .getRetryingServerErrors(
                       "the inspection of container " + containerName(),
-                      () -> EngineContainers.runs(tools.onEngine().inspect(knownId())),
+                      () -> EngineContainers.runs(tools.onEngine().inspect(containerId())),
                       () -> !lifecycle.hasEnded());
         }
       };
 
   /** Creates the object for a new task, whose container does not exist yet. */
-  DockerContainer(TaskContext context, ContainerTools tools, Registry registry) {
-    super(context.task().id(), context.name(), tools.loop());
-    this.tools = tools;
+  DockerContainer(TaskContext context, ServerTools server, ManagedContainers registry) {
+    super(context.task().id(), context.name(), server.common());
+    this.server = server;
     this.registry = registry;
-    this.name = context.name();
     this.context = context;
     this.lifecycle = new ContainerLifecycle(Progress.PULLING);
-    this.probes = new ContainerProbes(tools, context, this::knownId, () -> details.address());
-    exit().whenComplete((exit, failure) -> readable.complete(Optional.empty()));
     exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
   }
 
   /** Adopts a running or exited container from a previous run of the node. */
   DockerContainer(
-      TaskId task, InspectContainerResponse found, ContainerTools tools, Registry registry) {
-    super(task, found.getName(), tools.loop());
-    this.tools = tools;
+      TaskId task, InspectContainerResponse found, ServerTools server, ManagedContainers registry) {
+    super(task, found.getName(), server.common());
+    this.server = server;
     this.registry = registry;
-    this.name = found.getName();
     this.context = null;
     this.lifecycle = new ContainerLifecycle(Progress.STARTED);
-    this.probes = new ContainerProbes(tools, null, this::knownId, () -> details.address());
     this.id = found.getId();
-    readable.complete(Optional.of(found.getId()));
+    openLog();
     Map<String, String> labels = found.getConfig().getLabels();
     resume(
         status(found, List.of())
@@ -162,7 +139,7 @@ final class DockerContainer extends SteppedContainer {
    */
   private void forgetFilesIf(boolean neverStarts) {
     if (neverStarts) {
-      tools.work().execute(() -> tools.cleanup().ended(task()));
+      tools.work().execute(() -> server.cleanup().ended(task()));
     }
   }
 
@@ -171,8 +148,8 @@ final class DockerContainer extends SteppedContainer {
         context, "an adopted container has no task context and cannot be prepared or started");
   }
 
-  /** Returns the container's id on the engine. The container must have been created. */
-  private String knownId() {
+  @Override
+  protected String containerId() {
     return Objects.requireNonNull(id, "the container has not been created yet");
   }
 
@@ -184,18 +161,9 @@ final class DockerContainer extends SteppedContainer {
   // --- Lifecycle steps ---
 
   @Override
-  protected CompletionStage<Void> doPrepare() {
-    return tools
-        .work()
-        .<Void>call(
-            () -> {
-              prepareNow(requireContext());
-              return null;
-            });
-  }
-
-  private void prepareNow(TaskContext task) throws InterruptedException {
-    image = tools.retrying().get(() -> ensureImage(task), () -> !lifecycle.isAbandoned());
+  protected void prepareNow() throws InterruptedException {
+    TaskContext task = requireContext();
+    image = server.retrying().get(() -> ensureImage(task), () -> !lifecycle.isAbandoned());
     pull = null;
     if (lifecycle.isAbandoned()) {
       // Skips creating the container, because the task has been stopped and no caller is waiting
@@ -205,15 +173,15 @@ final class DockerContainer extends SteppedContainer {
     lifecycle.creating();
     try {
       String made =
-          tools.retrying().get(() -> tools.onEngine().create(task), () -> !lifecycle.isAbandoned());
+          server.retrying().get(() -> server.owned().create(task), () -> !lifecycle.isAbandoned());
       id = made;
       registry.created(made, this);
     } catch (RuntimeException failure) {
-      tools.startFailures().failed(task.task().serviceId(), failure);
+      server.startFailures().failed(task.task().serviceId(), failure);
       throw failure;
     } finally {
       if (id == null || lifecycle.isAbandoned()) {
-        tools.cleanup().ended(task());
+        server.cleanup().ended(task());
       }
     }
   }
@@ -242,33 +210,27 @@ final class DockerContainer extends SteppedContainer {
   }
 
   @Override
-  protected CompletionStage<ContainerStatus> doStart() {
-    return tools.work().call(this::startNow);
-  }
-
-  private ContainerStatus startNow() throws InterruptedException {
+  protected ContainerStatus startNow() throws InterruptedException {
     InspectContainerResponse found;
     try {
-      RuntimeException refusal = tools.retrying().get(this::startOnce).orElse(null);
+      RuntimeException refusal = server.retrying().get(this::startOnce).orElse(null);
       for (int i = 0;
           i < MAX_RECREATIONS && refusal != null && EngineFailures.isRemoved(refusal);
           i++) {
         recreate(refusal);
-        refusal = tools.retrying().get(this::startOnce).orElse(null);
+        refusal = server.retrying().get(this::startOnce).orElse(null);
       }
       lifecycle.started();
       found = inspected();
       if (refusal != null && isCreatedOnly(found)) {
         throw refusal;
       }
-      // Lets log readers begin only now, because the log can be followed only after the container
-      // has started.
-      readable.complete(Optional.of(found.getId()));
+      openLog();
     } catch (RuntimeException failure) {
-      tools.startFailures().failed(requireContext().task().serviceId(), failure);
-      throw tools.ends().startFailed(failure, image);
+      server.startFailures().failed(requireContext().task().serviceId(), failure);
+      throw startFailed(failure);
     }
-    tools.startFailures().reset();
+    server.startFailures().reset();
     Integer pid = found.getState().getPid();
     if (pid != null && pid > 0) {
       TaskContext task = requireContext();
@@ -276,7 +238,7 @@ final class DockerContainer extends SteppedContainer {
           // Skips a predefined network such as "host", which belongs to the node and must never be
           // reconfigured.
           == null) {
-        tools.networking().started(task, pid);
+        server.networking().started(task, pid);
       }
     }
     if (requireContext().service().mode().isJob()) {
@@ -296,8 +258,8 @@ final class DockerContainer extends SteppedContainer {
             + " started: {}",
         name,
         EngineFailures.text(refusal));
-    registry.forget(knownId());
-    prepareNow(requireContext()); // Also removes any leftover container of that name.
+    registry.forget(containerId());
+    prepareNow(); // Also removes any leftover container of that name.
   }
 
   /**
@@ -308,12 +270,12 @@ final class DockerContainer extends SteppedContainer {
    */
   private Optional<RuntimeException> startOnce() {
     if (lifecycle.progress() == Progress.STARTING
-        && !isCreatedOnly(tools.onEngine().inspect(knownId()))) {
+        && !isCreatedOnly(tools.onEngine().inspect(containerId()))) {
       return Optional.empty();
     }
     lifecycle.starting();
     try {
-      tools.onEngine().start(knownId());
+      tools.onEngine().start(containerId());
       return Optional.empty();
     } catch (RuntimeException refusal) {
       if (EngineFailures.isOutage(refusal)) {
@@ -328,10 +290,10 @@ final class DockerContainer extends SteppedContainer {
   }
 
   private InspectContainerResponse inspected() throws InterruptedException {
-    return tools
+    return server
         .retrying()
         .getRetryingServerErrors(
-            () -> tools.onEngine().inspect(knownId()), () -> !lifecycle.hasEnded());
+            () -> tools.onEngine().inspect(containerId()), () -> !lifecycle.hasEnded());
   }
 
   private ContainerStatus status(InspectContainerResponse found, List<Integer> declared) {
@@ -348,7 +310,10 @@ final class DockerContainer extends SteppedContainer {
     boolean ownStack = !"host".equals(found.getHostConfig().getNetworkMode());
     ContainerMeter meter =
         new ContainerMeter(
-            Path.of("/"), found.getId(), pid == null ? 0 : pid, ownStack && tools.kernel() != null);
+            Path.of("/"),
+            found.getId(),
+            pid == null ? 0 : pid,
+            ownStack && server.kernel() != null);
     details =
         new Details(
             address,
@@ -365,19 +330,6 @@ final class DockerContainer extends SteppedContainer {
         found.getId(), pid == null ? 0 : pid, null, List.copyOf(ports), attached ? null : address);
   }
 
-  /**
-   * Returns the container's stop signal, or SIGTERM if it has none. The value is read from the raw
-   * JSON, because docker-java has no field for it and preserves unknown fields only at the top
-   * level of a response.
-   */
-  private static String stopSignal(InspectContainerResponse found) {
-    return found.getRawValues().get("Config") instanceof Map<?, ?> config
-            && config.get("StopSignal") instanceof String signal
-            && !signal.isEmpty()
-        ? signal
-        : DEFAULT_SIGNAL;
-  }
-
   @Override
   protected void askToEnd() {
     lifecycle.signal();
@@ -390,7 +342,7 @@ final class DockerContainer extends SteppedContainer {
   }
 
   private void send(String signal) {
-    tools
+    server
         .signals()
         .getRetryingServerErrors(
             "the delivery of " + signal + " to " + containerName(),
@@ -399,7 +351,7 @@ final class DockerContainer extends SteppedContainer {
               Optional.ofNullable(details.meter())
                   .flatMap(ContainerMeter::fromFiles)
                   .ifPresent(lastUsage::note);
-              return tools.onEngine().kill(knownId(), signal);
+              return tools.onEngine().kill(containerId(), signal);
             },
             () -> !lifecycle.hasEnded())
         .whenComplete(
@@ -413,24 +365,13 @@ final class DockerContainer extends SteppedContainer {
 
   @Override
   public CompletionStage<Void> replaceFiles(List<TaskFile> files) {
-    return tools
-        .work()
-        .<Void>call(
-            () -> {
-              tools.files().replace(task(), files);
-              return null;
-            });
+    return onWorker(() -> server.files().replace(task(), files));
   }
 
   @Override
   public CompletionStage<Void> signal(String signal) {
-    return tools
-        .work()
-        .<Void>call(
-            () -> {
-              tools.retrying().get(() -> tools.onEngine().kill(knownId(), "SIG" + signal));
-              return null;
-            });
+    return onWorker(
+        () -> server.retrying().get(() -> tools.onEngine().kill(containerId(), "SIG" + signal)));
   }
 
   @Override
@@ -439,17 +380,9 @@ final class DockerContainer extends SteppedContainer {
         .thenCompose(
             found ->
                 found.isPresent()
-                    ? tools.removals().remove(found.get(), task(), containerName()).gone()
+                    ? server.removals().remove(found.get(), task(), containerName()).gone()
                     : CompletableFuture.completedFuture(null))
-        .thenCompose(
-            gone ->
-                tools
-                    .work()
-                    .<Void>call(
-                        () -> {
-                          registry.removed(this, id);
-                          return null;
-                        }));
+        .thenCompose(gone -> onWorker(() -> registry.removed(this, id)));
   }
 
   /**
@@ -458,11 +391,11 @@ final class DockerContainer extends SteppedContainer {
    */
   private CompletionStage<Optional<String>> onEngine() {
     return id == null && lifecycle.progress() != Progress.PULLING
-        ? tools
+        ? server
             .inspections()
             .getRetryingServerErrors(
                 "the search for container " + containerName(),
-                () -> tools.onEngine().find(task()),
+                () -> server.owned().find(task()),
                 () -> true)
         : CompletableFuture.completedFuture(Optional.ofNullable(id));
   }
@@ -490,7 +423,7 @@ final class DockerContainer extends SteppedContainer {
     if (code == null || code == KILLED || details.exclusive() || !expected) {
       poll();
     } else if (lifecycle.exit()) {
-      tools.cleanup().ended(task());
+      server.cleanup().ended(task());
       hasEnded(new Exit(code, false, ""));
     }
   }
@@ -512,7 +445,7 @@ final class DockerContainer extends SteppedContainer {
   private void checkOnce() {
     int asked = pendingInspections.get();
     String sought = id;
-    tools
+    server
         .inspections()
         .getRetryingServerErrors(
             "the inspection of container " + containerName(),
@@ -533,7 +466,7 @@ final class DockerContainer extends SteppedContainer {
   }
 
   private boolean checkNow() {
-    poll(tools.onEngine().inspect(knownId()));
+    poll(tools.onEngine().inspect(containerId()));
     return true;
   }
 
@@ -544,9 +477,9 @@ final class DockerContainer extends SteppedContainer {
       if (lifecycle.hasEnded()) {
         return;
       }
-      Exit exit = tools.ends().of(found, image);
+      Exit exit = exitOf(found);
       if (lifecycle.exit()) {
-        tools.cleanup().ended(task());
+        server.cleanup().ended(task());
         hasEnded(exit);
       }
     } else if (state.getHealth() != null) {
@@ -561,17 +494,9 @@ final class DockerContainer extends SteppedContainer {
    */
   void gone(@Nullable String which) {
     if (Objects.equals(which, id) && lifecycle.disappear()) {
-      tools.cleanup().ended(task());
-      hasEnded(new Exit(137, false, "the container was removed from the engine"));
+      server.cleanup().ended(task());
+      hasEnded(new Exit(KILLED, false, "the container was removed from the engine"));
     }
-  }
-
-  @Override
-  public Optional<HealthCheck> imageHealth() {
-    InspectImageResponse found = image;
-    return found == null || found.getConfig() == null
-        ? Optional.empty()
-        : DockerHealthChecks.ofImage(found.getConfig().getHealthcheck());
   }
 
   @Override
@@ -586,48 +511,14 @@ final class DockerContainer extends SteppedContainer {
   // --- Probes, logs, commands and usage ---
 
   @Override
-  public CompletionStage<ProbeResult> probe(Probe probe, Duration timeout) {
-    if (!isRunning()) {
-      return CompletableFuture.completedFuture(
-          new ProbeResult(false, -1, "the task is not running"));
-    }
-    return tools
-        .work()
-        .callWithin(timeout, () -> probes.run(probe, timeout), () -> ProbeResult.late(timeout))
-        .exceptionally(failure -> new ProbeResult(false, 1, EngineFailures.text(failure)));
-  }
-
-  @Override
-  public AutoCloseable logs(LogOptions options, LogSink sink) {
-    LateReading reading = new LateReading();
-    Callbacks.thenAccept(
-        readable,
-        container -> {
-          if (container.isPresent()) {
-            reading.begin(new ContainerLogReading(tools, logSource, options, sink));
-          } else {
-            sink.end();
-          }
-        });
-    return reading;
-  }
-
-  @Override
-  public Interaction exec(ExecSpec spec, ExecStreams streams) {
-    return isRunning()
-        ? EngineCommand.start(tools.engine(), tools.work(), knownId(), spec, streams)
-        : Interaction.failed(EngineFailures.startFailed("task " + name + " is not running"));
-  }
-
-  @Override
   public Interaction attach(ExecStreams streams) {
     if (!isRunning()) {
-      return Interaction.failed(EngineFailures.startFailed("task " + name + " is not running"));
+      return Interaction.failed(notRunning());
     }
     return new EngineAttachment(
         tools.engine(),
         tools.work(),
-        knownId(),
+        containerId(),
         details.terminal(),
         details.openStdin(),
         streams,
@@ -635,27 +526,76 @@ final class DockerContainer extends SteppedContainer {
   }
 
   @Override
-  public CompletionStage<ProcessTable> processes(List<String> options) {
-    return isRunning()
-        ? tools.work().call(() -> tools.onEngine().processes(knownId(), options))
-        : CompletableFuture.failedFuture(
-            EngineFailures.startFailed("task " + name + " is not running"));
-  }
-
-  @Override
   public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
-    return isRunning()
-        ? tools.work().call(() -> probes.connect(port, streams))
-        : CompletableFuture.failedFuture(EngineFailures.startFailed("the task is not running"));
+    return whileRunning(
+        () ->
+            TaskConnection.open(
+                source(),
+                new InetSocketAddress(address().toInetAddress(), port),
+                streams,
+                tools.work()));
   }
 
   @Override
-  public CompletionStage<Usage> usage() {
-    ContainerMeter present = details.meter();
-    if (present == null || lifecycle.hasEnded()) {
-      return CompletableFuture.completedFuture(lastUsage.ofEnded());
+  protected ProbeResult runProbe(Probe probe, Duration timeout) throws Exception {
+    if (probe instanceof Probe.Http http) {
+      return NetProbe.http(source(), address().toInetAddress(), http.port(), http.path(), timeout);
+    } else if (probe instanceof Probe.Tcp tcp) {
+      return NetProbe.tcp(source(), address().toInetAddress(), tcp.port(), timeout);
+    } else if (probe instanceof Probe.Callback named && context != null) {
+      HealthCallback callback = server.callbacks().get(named.name());
+      if (callback != null) {
+        boolean healthy = callback.isHealthy(context);
+        return new ProbeResult(healthy, healthy ? 0 : 1, "callback " + named.name());
+      }
     }
-    return tools.work().call(() -> lastUsage.note(present.read(tools.engine())));
+    return super.runProbe(probe, timeout);
+  }
+
+  private Ip address() {
+    return Optional.ofNullable(details.address()).orElseThrow(() -> unreachable());
+  }
+
+  /**
+   * Returns the source address for a connection to the container, or null to let the operating
+   * system choose it. With the kernel data plane, this also moves the calling thread into the
+   * host's network namespace.
+   *
+   * <p>The host routes a packet into an overlay network only if the packet comes from the host's
+   * own address on that overlay. Any other packet would leave through the default route.
+   */
+  private @Nullable InetAddress source() throws SocketException {
+    Ip known = address();
+    KernelNetworking kernel = server.kernel();
+    if (kernel == null) {
+      return null;
+    }
+    kernel.enterHost();
+    if (source == null) {
+      source = KernelNetworking.sourceFor(known);
+    }
+    if (source == null && isOnOverlay(known)) {
+      throw new NoRouteToHostException(
+          "the node cannot reach the container at "
+              + known
+              + " because its host has no address on that overlay network");
+    }
+    return source;
+  }
+
+  private boolean isOnOverlay(Ip known) {
+    return context != null
+        && context.task().attachments().stream().anyMatch(each -> each.address().equals(known));
+  }
+
+  @Override
+  protected ContainerLogReading newLogReading(LogOptions options, LogSink sink) {
+    return new ContainerLogReading(tools, logSource, options, sink);
+  }
+
+  @Override
+  protected @Nullable ContainerMeter meter() {
+    return lifecycle.hasEnded() ? null : details.meter();
   }
 
   @Override

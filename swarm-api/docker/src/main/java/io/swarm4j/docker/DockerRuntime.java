@@ -1,22 +1,17 @@
 package io.swarm4j.docker;
 
-import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.Event;
-import com.github.dockerjava.api.model.EventActor;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.HealthCallback;
 import io.swarm4j.agent.ImageUse;
-import io.swarm4j.agent.OpenContainers;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
-import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.ScopeId;
-import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec.LogDriver;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
@@ -30,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -63,7 +57,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class DockerRuntime implements Runtime {
   private static final Logger LOG = LoggerFactory.getLogger(DockerRuntime.class);
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
   private static final Duration DISK_CHECK = Duration.ofSeconds(15);
 
   /**
@@ -74,12 +67,9 @@ public final class DockerRuntime implements Runtime {
 
   private final String owner;
   private final EngineConnection engine;
-  private final EngineImages images;
   private final Time time;
   private final PulledImages pulled;
   private final @Nullable ImageCollector collector;
-  private final ContainerNetworking networking;
-  private final TaskCleanup cleanup;
   private final AdmissionPolicy admission;
   private final EngineDescription description;
   private final StartFailures startFailures = new StartFailures();
@@ -89,90 +79,66 @@ public final class DockerRuntime implements Runtime {
   private final RetryQueue signals;
   private final RetryQueue inspections;
   private final RetryQueue removalCalls;
-  private final ContainerRemovals removals;
-  private final ContainerTools tools;
-  private final Registry registry = new Registry();
-  private final Map<String, DockerContainer> byId = new ConcurrentHashMap<>();
-  private final Map<TaskId, StandaloneContainer> guests = new ConcurrentHashMap<>();
-  private final OpenContainers<DockerContainer> containers =
-      new OpenContainers<>("the Docker runtime");
+  private final ServerTools server;
+  private final ManagedContainers managed;
 
   private final AtomicBoolean collecting = new AtomicBoolean();
 
   private volatile boolean recoveryBegun;
   private volatile boolean recovering;
-  private volatile boolean released;
 
-  private DockerRuntime(Builder builder, EngineConnection engine) {
+  private DockerRuntime(Builder builder, ContainerTools tools, PulledImages pulled) {
     this.owner = builder.owner;
-    this.engine = engine;
-    this.description = new EngineDescription(engine);
+    this.engine = tools.engine();
+    this.description = tools.description();
+    this.loop = tools.loop();
+    this.work = tools.work();
     this.time = builder.time;
-    this.pulled = new PulledImages(builder.imageRecord);
-    this.images =
-        new EngineImages(
-            engine,
-            builder.time,
-            builder.pull,
-            builder.credentials,
-            pulled,
-            () -> description.latest().hostname());
-    TaskFiles files = new TaskFiles(engine.address(), description.identity(), owner);
-    this.networking = builder.networking.apply(engine);
-    this.cleanup = new TaskCleanup(files, networking);
+    this.pulled = pulled;
     this.admission = builder.admission;
+    TaskFiles files = new TaskFiles(engine.address(), description.identity(), owner);
+    ContainerNetworking networking = builder.networking.apply(engine);
     LogRotation rotation = builder.logRotation;
-    EngineContainers onEngine =
-        new EngineContainers(
-            owner,
-            engine,
+    SocketMounts socket = builder.socket == null ? null : builder.socket.mounts();
+    // With kernel networking, watch all containers instead of only those with this runtime's
+    // labels. A standalone container can be connected to a swarm network after its creation, and
+    // then lacks these labels.
+    Map<String, String> watched =
+        networking instanceof KernelNetworking ? Map.of() : ContainerLabels.of(owner);
+    this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
+    this.signals = newRetryQueue(builder);
+    this.inspections = newRetryQueue(builder);
+    this.removalCalls = newRetryQueue(builder);
+    this.server =
+        new ServerTools(
+            tools,
+            new OwnedContainers(
+                owner,
+                engine,
+                files,
+                networking,
+                description::settings,
+                () -> logDriver(rotation),
+                socket),
+            new BlockingRetries(watch, time.newChance()),
+            signals,
+            inspections,
+            new ContainerRemovals(tools.onEngine()::remove, removalCalls, loop),
             files,
             networking,
-            description::settings,
-            () -> logDriver(rotation),
-            builder.socket);
+            startFailures,
+            Map.copyOf(builder.callbacks));
+    this.managed = new ManagedContainers(server);
     this.collector =
         builder.imageLimits == null
             ? null
             : new ImageCollector(
                 engine,
-                images,
+                tools.images(),
                 pulled,
                 builder.imageLimits,
                 new ImageDisk(engine, description),
-                new ImageCollector.TaskContainers(this::knows, onEngine::remove));
-    ContainerExits ends =
-        new ContainerExits(onEngine, images, () -> description.latest().platform());
-    this.loop = builder.time.newLoop("swarm-docker-runtime");
-    this.work = new BlockingWork(builder.time, "swarm-docker-work", loop);
-    // With kernel networking, watch all containers instead of only those with this runtime's
-    // labels. A standalone container can be connected to a swarm network after its creation, and
-    // then lacks these labels.
-    Map<String, String> watched = kernel() == null ? ContainerLabels.of(owner) : Map.of();
-    this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
-    BlockingRetries retrying = new BlockingRetries(watch, builder.time.newChance());
-    this.signals = newRetryQueue(builder);
-    this.inspections = newRetryQueue(builder);
-    this.removalCalls = newRetryQueue(builder);
-    this.removals = new ContainerRemovals(onEngine::remove, removalCalls, loop);
-    this.tools =
-        new ContainerTools(
-            loop,
-            work,
-            engine,
-            onEngine,
-            images,
-            retrying,
-            signals,
-            inspections,
-            removals,
-            files,
-            networking,
-            cleanup,
-            ends,
-            startFailures,
-            Map.copyOf(builder.callbacks),
-            () -> released);
+                new ImageCollector.TaskContainers(managed::knows, tools.onEngine()::remove));
     watch.start();
     if (collector != null) {
       loop.schedule(DISK_CHECK, this::checkDisk);
@@ -185,7 +151,7 @@ public final class DockerRuntime implements Runtime {
    * rotation.
    */
   private LogDriver logDriver(@Nullable LogRotation rotation) {
-    if (rotation == null && settings().hasOwnLogging()) {
+    if (rotation == null && description.settings().hasOwnLogging()) {
       return new LogDriver("", Map.of());
     }
     return Objects.requireNonNullElse(rotation, LogRotation.DEFAULT).driver(engine.isPodman());
@@ -280,7 +246,7 @@ public final class DockerRuntime implements Runtime {
                 collector == null ? "" : collector.trouble())
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining("; "));
-    return description.latest().withStuckRemovals(removals.stuck()).withTrouble(trouble);
+    return description.latest().withStuckRemovals(server.removals().stuck()).withTrouble(trouble);
   }
 
   @Override
@@ -292,51 +258,8 @@ public final class DockerRuntime implements Runtime {
 
   @Override
   public Container create(TaskContext task) {
-    admit(admission, task);
-    if (GuestServices.isGuest(task.service())) {
-      return host(new StandaloneContainer(task, this));
-    }
-    DockerContainer container = new DockerContainer(task, tools, registry);
-    containers.add(container);
-    return container;
-  }
-
-  /** Throws if the policy objects to the privileges of a task. */
-  static void admit(AdmissionPolicy policy, TaskContext task) {
-    Check check = Check.of("task.container");
-    for (String objection : policy.objections(task)) {
-      check.that(
-          false,
-          Fault.Code.UNSUPPORTED,
-          "privileges",
-          task.name(),
-          "only privileges that the node's admission policy allows; " + objection);
-    }
-    check.orThrow();
-  }
-
-  private StandaloneContainer host(StandaloneContainer guest) {
-    guests.put(guest.task(), guest);
-    return guest;
-  }
-
-  /**
-   * Returns the labels by which this runtime finds the standalone container that a placeholder task
-   * represents.
-   */
-  Map<String, String> labels(StandaloneContainer guest) {
-    return StandaloneLabels.of(owner, guest.task());
-  }
-
-  /**
-   * Returns the {@link StandaloneContainer} of a task, and creates it if necessary. Such a task
-   * represents a standalone container that was found on the container engine.
-   *
-   * @param addedTo the container's id if the container was connected to the task's network only
-   *     after it had been created, and null otherwise
-   */
-  StandaloneContainer guest(TaskId task, @Nullable String addedTo) {
-    return guests.computeIfAbsent(task, first -> new StandaloneContainer(task, addedTo, this));
+    ContainerAdmission.admit(admission, task);
+    return managed.create(task);
   }
 
   // --- Recovery ---
@@ -347,7 +270,7 @@ public final class DockerRuntime implements Runtime {
    */
   @Override
   public CompletionStage<List<Container>> recover() {
-    Adoption adoption = new Adoption(this);
+    Adoption adoption = new Adoption(managed);
     recoveryBegun = true;
     recovering = true;
     return inspections
@@ -373,45 +296,12 @@ public final class DockerRuntime implements Runtime {
   private final class Followed implements EngineWatch.Listener {
     @Override
     public void event(Event event) {
-      EventActor actor = event.getActor();
-      String id = actor == null ? null : actor.getId();
-      if (actor == null || id == null) {
-        return;
-      }
-      String action = Objects.requireNonNullElse(event.getAction(), "");
-      DockerContainer container = byId.get(id);
-      if (container == null) {
-        TaskId task = StandaloneLabels.task(actor.getAttributes());
-        StandaloneContainer guest = task == null ? null : guests.get(task);
-        if (guest != null) {
-          guest.onEngineEvent(action);
-        }
-        guests.values().stream()
-            .filter(each -> each.wasAddedTo(id))
-            .forEach(each -> each.onEngineEvent(action));
-        return;
-      }
-      switch (action) {
-        // A start event needs no action, because this runtime started the container itself.
-        case "start" -> {}
-        case "destroy" -> container.gone(id);
-        case "die" -> container.died(EngineWatch.exitCode(event));
-        default -> container.poll();
-      }
+      managed.onContainerEvent(event);
     }
 
     @Override
     public void networkEvent(Event event) {
-      KernelNetworking kernel = kernel();
-      Map<String, String> told = event.getActor() == null ? null : event.getActor().getAttributes();
-      String container = told == null ? null : told.get("container");
-      if (container != null) {
-        guests.values().stream()
-            .filter(each -> each.wasAddedTo(container))
-            .forEach(StandaloneContainer::expectStart);
-      } else if (kernel != null) {
-        work.execute(kernel::networksChanged);
-      }
+      managed.onNetworkEvent(event);
     }
 
     @Override
@@ -422,76 +312,14 @@ public final class DockerRuntime implements Runtime {
 
     @Override
     public void becameReachable() {
-      Optional.ofNullable(kernel()).ifPresent(KernelNetworking::networksChanged);
+      Optional.ofNullable(server.kernel()).ifPresent(KernelNetworking::networksChanged);
       Stream.of(signals, inspections, removalCalls).forEach(RetryQueue::tryNow);
-      byId.values().forEach(DockerContainer::poll);
-      guests.values().forEach(StandaloneContainer::poll);
+      managed.pollAll();
     }
   }
 
-  // --- Services for containers ---
-
-  ContainerTools tools() {
-    return tools;
-  }
-
-  EngineSettings settings() {
-    return description.settings();
-  }
-
-  /**
-   * Returns the kernel data plane's networking, or null if this runtime uses another
-   * implementation. Only the kernel data plane can connect a container to a network after its
-   * creation.
-   */
-  private @Nullable KernelNetworking kernel() {
-    return networking instanceof KernelNetworking kernel ? kernel : null;
-  }
-
-  /** Takes over a container from a previous run of the node. */
-  DockerContainer adopt(TaskId task, InspectContainerResponse found) {
-    DockerContainer container = new DockerContainer(task, found, tools, registry);
-    containers.add(container);
-    byId.put(found.getId(), container);
-    return container;
-  }
-
-  boolean knows(String id) {
-    return byId.containsKey(id);
-  }
-
-  /**
-   * Returns the tasks whose containers this runtime instance has created or adopted, and not yet
-   * removed.
-   */
-  Set<TaskId> tasks() {
-    return containers.tasks();
-  }
-
-  private final class Registry implements DockerContainer.Registry {
-    @Override
-    public void created(String id, DockerContainer container) {
-      byId.put(id, container);
-    }
-
-    @Override
-    public void forget(String id) {
-      byId.remove(id);
-    }
-
-    @Override
-    public void removed(DockerContainer container, @Nullable String id) {
-      if (id != null) {
-        byId.remove(id);
-      }
-      cleanup.removed(container.task());
-      containers.remove(container);
-    }
-  }
-
-  void removed(StandaloneContainer guest) {
-    guests.remove(guest.task());
-    cleanup.removed(guest.task());
+  ManagedContainers managed() {
+    return managed;
   }
 
   // --- Shutdown ---
@@ -502,8 +330,8 @@ public final class DockerRuntime implements Runtime {
    */
   @Override
   public void close() {
-    if (containers.shut()) {
-      containers.removeAll(loop, CLOSE_LIMIT);
+    if (managed.shut()) {
+      managed.removeAll();
       release();
     }
   }
@@ -513,30 +341,27 @@ public final class DockerRuntime implements Runtime {
    * to {@link #close()} have no effect.
    */
   public void detach() {
-    if (containers.shut()) {
+    if (managed.shut()) {
       release();
     }
   }
 
   private void release() {
-    released = true;
     watch.close();
-    work.close();
-    loop.close();
-    engine.close();
-    cleanup.close();
+    server.common().close();
+    server.cleanup().close();
   }
 
   /** Configures and creates a {@link DockerRuntime}. */
   public static final class Builder {
     /** The default size of a task's log file, 10 MiB. Use {@link #logRotation} to change it. */
-    public static final long DEFAULT_LOG_FILE_BYTES = 10L << 20;
+    public static final long DEFAULT_LOG_FILE_BYTES = LogRotation.DEFAULT_FILE_BYTES;
 
     /**
      * The default number of log files that are kept for each task. Use {@link #logRotation} to
      * change it.
      */
-    public static final int DEFAULT_LOG_FILES = 3;
+    public static final int DEFAULT_LOG_FILES = LogRotation.DEFAULT_FILES;
 
     private final Time time;
     private final String owner;
@@ -547,7 +372,7 @@ public final class DockerRuntime implements Runtime {
     private AdmissionPolicy admission = AdmissionPolicy.STANDARD;
     private Function<EngineConnection, ContainerNetworking> networking =
         engine -> ContainerNetworking.bridge();
-    private Duration answerLimit = Duration.ofSeconds(60);
+    private Duration answerLimit = EngineConnection.DEFAULT_ANSWER_LIMIT;
     private Duration signsOfLife = Duration.ofSeconds(5);
     private @Nullable LogRotation logRotation;
     private @Nullable Path imageRecord;
@@ -727,11 +552,14 @@ public final class DockerRuntime implements Runtime {
      * @throws UnavailableException if the engine does not answer, or is older than Docker 19.03
      */
     public DockerRuntime build() {
-      EngineConnection engine = EngineConnection.open(address, answerLimit);
+      PulledImages pulled = new PulledImages(imageRecord);
+      ContainerTools tools =
+          new ContainerTools(
+              time, EngineConnection.open(address, answerLimit), pull, credentials, pulled);
       try {
-        return new DockerRuntime(this, engine);
+        return new DockerRuntime(this, tools, pulled);
       } catch (RuntimeException failure) {
-        engine.close();
+        tools.close();
         throw failure;
       }
     }

@@ -51,19 +51,6 @@ public record EngineAddress(URI uri, @Nullable Path certificates) {
         : new LocalDirectorySSLConfig(certificates.toString()).getSSLContext();
   }
 
-  /**
-   * Returns whether the address is a Unix socket. Such an engine is assumed to run on this machine
-   * and to see the same files.
-   */
-  boolean isLocal() {
-    return isUnix(uri);
-  }
-
-  /** Returns whether the address is a named pipe of Windows, as Docker Desktop provides it. */
-  boolean isPipe() {
-    return isPipe(uri);
-  }
-
   private static boolean isPipe(URI uri) {
     return "npipe".equals(uri.getScheme()) && uri.getPath() != null && !uri.getPath().isEmpty();
   }

@@ -192,7 +192,7 @@ final class EngineCommand implements Interaction {
    * shows that it belongs to the container.
    */
   private void endAbandoned(String running) {
-    if (!engine.address().isLocal()) {
+    if (!Transports.isLocal(engine.address())) {
       return;
     }
     // Clear the interrupt flag so that one more engine call can be made. It is restored below.

@@ -55,6 +55,8 @@ final class EngineConnection implements AutoCloseable {
    */
   private static final ObjectMapper COMMANDS = DockerClientConfig.getDefaultObjectMapper();
 
+  static final Duration DEFAULT_ANSWER_LIMIT = Duration.ofSeconds(60);
+
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
 
   private final EngineAddress address;
@@ -109,7 +111,7 @@ final class EngineConnection implements AutoCloseable {
       throw tooOld;
     } catch (RuntimeException failure) {
       String remedy =
-          address.isLocal() && OperatingSystems.isWindows()
+          Transports.isLocal(address) && OperatingSystems.isWindows()
               ? "an engine has a Unix socket only on Linux and macOS, so use its tcp:// address on Windows"
               : "start the engine, or correct its address";
       throw new UnavailableException(

@@ -84,7 +84,8 @@ final class EngineDescription {
     }
     identity = new Identity(info.path("ID").asText(""), info.path("DockerRootDir").asText(""));
     settings = EngineSettings.of(info, engine.address());
-    imageFolders = engine.address().isLocal() ? ImageFolders.of(info, Path.of("/")) : List.of();
+    imageFolders =
+        Transports.isLocal(engine.address()) ? ImageFolders.of(info, Path.of("/")) : List.of();
     return new NodeDescription(
             info.path("Name").asText(""),
             new Platform(

@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * methods block. This class is not thread-safe.
  */
 final class EngineNetworks {
+  static final String LABEL = "io.swarm4j";
+  static final String PREFIX = "swarm4j-";
+
   private static final Logger LOG = LoggerFactory.getLogger(EngineNetworks.class);
 
   private final EngineConnection engine;
@@ -67,7 +70,7 @@ final class EngineNetworks {
     engine
         .calls()
         .listNetworksCmd()
-        .withFilter("label", List.of(KernelDocker.NETWORK_LABEL + "=network"))
+        .withFilter("label", List.of(LABEL + "=network"))
         .exec()
         .forEach(each -> names.add(each.getName()));
     if (!names.isEmpty()) {
@@ -90,7 +93,7 @@ final class EngineNetworks {
     Map<Subnet, String> found = new TreeMap<>(Comparator.comparing(Subnet::toString));
     for (Network network : engine.calls().listNetworksCmd().exec()) {
       Ipam ipam = network.getIpam();
-      if (!network.getName().startsWith(KernelDocker.NETWORK_PREFIX)
+      if (!network.getName().startsWith(PREFIX)
           && driver.test(network.getDriver())
           && ipam != null
           && ipam.getConfig() != null) {
@@ -130,7 +133,7 @@ final class EngineNetworks {
         .withEnableIpv6(overlay.ipv6() != null)
         .withIpam(new Ipam().withConfig(ranges(overlay)))
         .withOptions(options)
-        .withLabels(Map.of(KernelDocker.NETWORK_LABEL, "network"))
+        .withLabels(Map.of(LABEL, "network"))
         .exec();
   }
 
@@ -147,7 +150,7 @@ final class EngineNetworks {
         .put("internal", overlay.internal())
         .put("dns_enabled", false);
     network.putObject("options").put("mode", "unmanaged").put("mtu", Integer.toString(mtu));
-    network.putObject("labels").put(KernelDocker.NETWORK_LABEL, "network");
+    network.putObject("labels").put(LABEL, "network");
     ArrayNode subnets = network.putArray("subnets");
     for (Ipam.Config range : ranges(overlay)) {
       subnets.addObject().put("subnet", range.getSubnet()).put("gateway", range.getGateway());

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -120,28 +119,11 @@ final class EngineSession implements AutoCloseable {
    */
   HelperContainer start(CreateContainerCmd helper, Map<String, ContainerNetwork> endpoints)
       throws IOException {
-    Map<String, ContainerNetwork> first = new LinkedHashMap<>();
-    // Before API 1.44, a container can be created with only one network.
-    endpoints.entrySet().stream()
-        .limit(engine.supportsApi(1, 44) ? endpoints.size() : 1)
-        .forEach(each -> first.put(each.getKey(), each.getValue()));
-    first.keySet().stream()
+    endpoints.keySet().stream()
         .findFirst()
         .ifPresent(Objects.requireNonNull(helper.getHostConfig())::withNetworkMode);
-    String created = engine.create(helper, first);
+    String created = tools.onEngine().create(helper, endpoints);
     try {
-      endpoints.forEach(
-          (network, place) -> {
-            if (!first.containsKey(network)) {
-              engine
-                  .calls()
-                  .connectToNetworkCmd()
-                  .withContainerId(created)
-                  .withNetworkId(network)
-                  .withContainerNetwork(place)
-                  .exec();
-            }
-          });
       return HelperContainer.start(tools, created).locate();
     } catch (IOException | RuntimeException failure) {
       remove(created);

@@ -36,7 +36,7 @@ record EngineSettings(
     Matcher ids = REMAPPED.matcher(root);
     boolean remaps =
         info.path("SecurityOptions").toString().contains("name=userns") && ids.matches();
-    boolean local = engine.isLocal() && !root.isEmpty();
+    boolean local = Transports.isLocal(engine) && !root.isEmpty();
     return new EngineSettings(
         info.path("LoggingDriver").asText(""),
         remaps ? Long.parseLong(ids.group(1)) : 0,

@@ -50,13 +50,17 @@ final class ImageBuild extends EngineStream<BuildResponseItem> {
    * @throws TaskFailure if the build fails. The message ends with the last lines of the output
    */
   static String run(
-      ContainerTools tools, String tag, EngineLabels settings, Consumer<String> progress)
+      EngineConnection engine,
+      EngineImages images,
+      String tag,
+      EngineLabels settings,
+      Consumer<String> progress)
       throws InterruptedException {
     EngineLabels build = settings.under("build");
     String context = build.get("context");
     ImageBuild result = new ImageBuild(progress);
     try (Closeables resources = new Closeables()) {
-      BuildImageCmd command = tools.engine().streams().buildImageCmd();
+      BuildImageCmd command = engine.streams().buildImageCmd();
       String name = build.values().getOrDefault("dockerfile", "Dockerfile");
       if (context.matches(".*://.*|git@.*")) {
         command
@@ -73,7 +77,7 @@ final class ImageBuild extends EngineStream<BuildResponseItem> {
         command
             .withTarInputStream(resources.own(Files.newInputStream(archive)))
             .withDockerfilePath(BuildContext.DOCKERFILE)
-            .withBuildAuthConfigs(logins(tools, text));
+            .withBuildAuthConfigs(logins(images, text));
       }
       configure(command.withTags(Set.of(tag)), build, settings.get("platform"));
       resources.own(command.exec(result)).await();
@@ -88,13 +92,13 @@ final class ImageBuild extends EngineStream<BuildResponseItem> {
     return result.imageId(tag);
   }
 
-  private static AuthConfigurations logins(ContainerTools tools, String dockerfile) {
+  private static AuthConfigurations logins(EngineImages images, String dockerfile) {
     AuthConfigurations logins = new AuthConfigurations();
     BASE.matcher(dockerfile + "\n")
         .results()
         .map(base -> base.group(1))
-        .filter(base -> !base.equals("scratch") && tools.images().find(base).isEmpty())
-        .forEach(base -> tools.images().loginsOfNode(base).forEach(logins::addConfig));
+        .filter(base -> !base.equals("scratch") && images.find(base).isEmpty())
+        .forEach(base -> images.loginsOfNode(base).forEach(logins::addConfig));
     return logins;
   }
 

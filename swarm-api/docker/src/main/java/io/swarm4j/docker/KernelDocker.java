@@ -6,11 +6,13 @@ import io.swarm4j.PortProblem;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.ForwardingRuntime;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.UnavailableException;
@@ -48,14 +50,14 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
    *
    * @since 0.2.0
    */
-  public static final String NETWORK_LABEL = "io.swarm4j";
+  public static final String NETWORK_LABEL = EngineNetworks.LABEL;
 
   /**
    * The name prefix of the engine's networks that represent the swarm's overlay networks.
    *
    * @since 0.2.0
    */
-  public static final String NETWORK_PREFIX = "swarm4j-";
+  public static final String NETWORK_PREFIX = EngineNetworks.PREFIX;
 
   private final EngineAddress engine;
   private final @Nullable Ip address;
@@ -63,7 +65,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   private final Runnable enter;
   private final List<Consumer<DockerRuntime.Builder>> settings = new CopyOnWriteArrayList<>();
   private volatile @Nullable Ip dataPath;
-  private volatile @Nullable KernelPlaneSession session;
+  private volatile @Nullable KernelRuntime runtime;
 
   private KernelDocker(
       EngineAddress engine, @Nullable Ip address, NetworkNamespace namespace, Runnable enter) {
@@ -181,11 +183,11 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     KernelPlane.require(namespace);
     DockerRuntime.Builder containers = DockerRuntime.builder(time, options.name()).engine(engine);
     settings.forEach(setter -> setter.accept(containers));
-    KernelPlaneSession begun =
-        new KernelPlaneSession(
-            containers, Objects.requireNonNull(at), namespace, enter, options, time);
-    session = begun;
-    return new ClosingRuntime(begun.runtime(), begun::describe, begun::leave);
+    DockerRuntime docker =
+        containers.networkingBy(connection -> new KernelNetworking(connection, enter)).build();
+    KernelRuntime created = new KernelRuntime(docker, Objects.requireNonNull(at), options, time);
+    runtime = created;
+    return created;
   }
 
   /**
@@ -194,9 +196,10 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
    * afterwards removes nothing.
    */
   public void detach() {
-    KernelPlaneSession open = session;
+    KernelRuntime open = runtime;
     if (open != null) {
-      open.detach();
+      open.docker.detach();
+      open.session.detach();
     }
   }
 
@@ -221,9 +224,9 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
             "an IPv4 address, because overlay traffic between nodes uses IPv4")
         .orThrow();
     dataPath = at;
-    KernelPlaneSession open = session;
+    KernelRuntime open = runtime;
     if (open != null) {
-      open.moveTo(at);
+      open.session.moveTo(at);
     }
   }
 
@@ -263,12 +266,64 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   }
 
   private KernelPlaneSession begun() {
-    KernelPlaneSession present = session;
+    KernelRuntime present = runtime;
     if (present == null) {
       throw new IllegalStateException(
           "the data plane is not available until KernelDocker.create has created the node's"
               + " runtime");
     }
-    return present;
+    return present.session;
+  }
+
+  /** Combines a Docker runtime with the data plane that ends when the runtime is closed. */
+  private final class KernelRuntime extends ForwardingRuntime {
+    private final DockerRuntime docker;
+    private final KernelPlaneSession session;
+    private final boolean foundContainers;
+
+    KernelRuntime(DockerRuntime docker, Ip at, NodeOptions options, Time time) {
+      super(docker);
+      this.docker = docker;
+      ServerTools server = docker.managed().server();
+      foundContainers = hasRunningContainers(server);
+      session =
+          new KernelPlaneSession(
+              server.common(),
+              Objects.requireNonNull(server.kernel()),
+              at,
+              namespace,
+              options,
+              time);
+    }
+
+    /** Checks whether an earlier process of this node may have left containers running. */
+    private static boolean hasRunningContainers(ServerTools server) {
+      try {
+        return server.owned().all().stream()
+            .anyMatch(container -> "running".equals(container.getState()));
+      } catch (RuntimeException unknown) {
+        return true;
+      }
+    }
+
+    @Override
+    public NodeDescription describe() {
+      return session.describe(super.describe());
+    }
+
+    @Override
+    public void close() {
+      try {
+        super.close();
+      } finally {
+        // If the node's start has failed before it took over the containers of an earlier process,
+        // the kernel's configuration stays, because those containers still need it.
+        if (docker.hasBegunRecovery() || !foundContainers) {
+          session.leave();
+        } else {
+          session.detach();
+        }
+      }
+    }
   }
 }

@@ -44,9 +44,12 @@ final class KernelNetworking implements ContainerNetworking {
   private static final Logger LOG = LoggerFactory.getLogger(KernelNetworking.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /** Is completed by the {@link KernelPlaneSession} once the node's id is known. */
+  final CompletableFuture<KernelNode> node = new CompletableFuture<>();
+
+  final HostSubnets host = new HostSubnets();
+
   private final EngineNetworks networks;
-  private final CompletableFuture<KernelNode> node;
-  private final HostSubnets host;
   private final Runnable enter;
   private final Object survey = new Object();
   private final Map<TaskId, Set<String>> used = new HashMap<>();
@@ -59,15 +62,9 @@ final class KernelNetworking implements ContainerNetworking {
    * @param enter moves the calling thread into the host's network namespace, where sockets to
    *     containers must be opened
    */
-  KernelNetworking(
-      EngineConnection engine,
-      CompletableFuture<KernelNode> node,
-      HostSubnets host,
-      Runnable enter) {
+  KernelNetworking(EngineConnection engine, Runnable enter) {
     this.enter = enter;
-    this.host = host;
     this.networks = new EngineNetworks(engine);
-    this.node = node;
   }
 
   @Override
@@ -75,7 +72,7 @@ final class KernelNetworking implements ContainerNetworking {
     List<Attachment> attachments = task.task().attachments();
     if (attachments.isEmpty()) {
       refuseForScope(task, "bridge");
-      return Attachments.on("bridge");
+      return ContainerPlan.onNetwork("bridge");
     }
     Map<NetworkId, Overlay> overlays =
         await(node.thenCompose(present -> present.ready(task.task())), "the task's networks");
@@ -85,7 +82,7 @@ final class KernelNetworking implements ContainerNetworking {
     for (Attachment attachment : attachments) {
       Overlay overlay = overlays.get(attachment.network());
       if (overlay != null && attachment.address().isV4()) {
-        String name = KernelDocker.engineNetwork(attachment.network());
+        String name = EngineNetworks.PREFIX + attachment.network();
         provide(task.task().id(), name, overlay, overlay.mtu(mtu));
         Ip ipv6 = overlay.ipv6() == null ? null : ipv6(attachments, attachment.network());
         endpoints.add(
@@ -118,7 +115,7 @@ final class KernelNetworking implements ContainerNetworking {
   public Attachments attachLocally(TaskContext task, String network) {
     refuseForScope(task, network);
     if (!network.equals("bridge")) {
-      return Attachments.on(network);
+      return ContainerPlan.onNetwork(network);
     }
     List<PortSpec> ports =
         task.service().endpoint().ports().stream()
@@ -173,7 +170,7 @@ final class KernelNetworking implements ContainerNetworking {
   @Override
   public synchronized void adopted(TaskId task, long pid, Set<String> names) {
     Set<String> ours = new TreeSet<>(names);
-    ours.removeIf(name -> !name.startsWith(KernelDocker.NETWORK_PREFIX));
+    ours.removeIf(name -> !name.startsWith(EngineNetworks.PREFIX));
     used.put(task, ours);
     if (pid > 0 && !ours.isEmpty()) {
       Callbacks.thenAccept(node, present -> present.started(task, NetworkNamespace.ofProcess(pid)));

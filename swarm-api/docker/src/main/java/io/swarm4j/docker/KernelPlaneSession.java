@@ -44,14 +44,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns everything that a {@link KernelDocker} creates between the start and the stop of its node.
- * That includes the Docker runtime, the kernel data plane, the DNS server, the data path probes and
- * the watch on the host.
+ * Owns the networking of a node between its start and its stop. That includes the kernel data
+ * plane, the DNS server, the data path probes and the watch on the host.
  *
- * <p>A session starts in two phases. The constructor creates the runtime and the data plane, and
- * {@link #begin} starts following the swarm's state once the node's id is known. Operations that
- * need the state wait for the second phase. A session ends with {@link #leave}, which removes the
- * kernel's configuration, or with {@link #detach}, which keeps traffic flowing.
+ * <p>A session starts in two phases. The constructor creates the data plane, and {@link #begin}
+ * starts following the swarm's state once the node's id is known. Operations that need the state
+ * wait for the second phase. A session ends with {@link #leave}, which removes the kernel's
+ * configuration, or with {@link #detach}, which keeps traffic flowing.
  *
  * <p>This class is thread-safe. State changes are processed on the session's network loop, and the
  * kernel is configured on a separate loop.
@@ -67,26 +66,28 @@ final class KernelPlaneSession {
   private final Runnable enter;
   private final Loop loop;
   private final HostWatch host;
-  private final HostSubnets hostSubnets = new HostSubnets();
+  private final HostSubnets hostSubnets;
   private final KernelPlane plane;
   private final Ipv6HostPorts ipv6Ports;
-  private final DockerRuntime runtime;
-  private final boolean foundContainers;
+  private final ContainerTools tools;
   private final AddressHolders holders = new AddressHolders();
-  private final CompletableFuture<KernelNode> node = new CompletableFuture<>();
+  private final CompletableFuture<KernelNode> node;
   private volatile @Nullable KernelNameSockets names;
   private volatile @Nullable DataPathProbes probes;
   private volatile @Nullable AutoCloseable watch;
   private volatile Supplier<List<PortProblem>> problems = List::of;
 
   KernelPlaneSession(
-      DockerRuntime.Builder containers,
+      ContainerTools tools,
+      KernelNetworking networking,
       Ip address,
       NetworkNamespace namespace,
-      Runnable enter,
       NodeOptions options,
       Time time) {
-    this.enter = enter;
+    this.tools = tools;
+    enter = networking::enterHost;
+    node = networking.node;
+    hostSubnets = networking.host;
     String name = "swarm-" + options.name();
     loop = time.newLoop(name + "-network");
     plane =
@@ -94,28 +95,13 @@ final class KernelPlaneSession {
             .namespace(namespace)
             .reservePorts(enter)
             .build();
-    runtime =
-        containers
-            .networkingBy(connection -> new KernelNetworking(connection, node, hostSubnets, enter))
-            .build();
-    foundContainers = hasRunningContainers();
     path = DataPathSocket.open(address, plane, enter, time, name + "-data-path");
     host = new HostWatch(namespace, enter, plane, hostSubnets, path::check, time, name);
     ipv6Ports =
         new Ipv6HostPorts(name + "-ipv6", time, enter, path::local, () -> node.join().held());
     host.start();
-    if (runtime.tools().engine().isPodman()) {
-      runtime.tools().work().execute(this::enableForwarding);
-    }
-  }
-
-  /** Checks whether an earlier process of this node may have left containers running. */
-  private boolean hasRunningContainers() {
-    try {
-      return runtime.tools().onEngine().all().stream()
-          .anyMatch(container -> "running".equals(container.getState()));
-    } catch (RuntimeException unknown) {
-      return true;
+    if (tools.engine().isPodman()) {
+      tools.work().execute(this::enableForwarding);
     }
   }
 
@@ -133,10 +119,6 @@ final class KernelPlaneSession {
               + " net.ipv4.ip_forward=1 on the host",
           refused);
     }
-  }
-
-  DockerRuntime runtime() {
-    return runtime;
   }
 
   /**
@@ -163,20 +145,16 @@ final class KernelPlaneSession {
 
   /**
    * Ends the session and removes its configuration from the kernel. The runtime must have been
-   * closed first. If the node's start has failed before it took over the containers of an earlier
-   * process, the configuration stays, because those containers still need it.
+   * closed first.
    */
   void leave() {
     unfollow(); // Stop following changes first, so that the removed configuration is not restored.
-    if (runtime.hasBegunRecovery() || !foundContainers) {
-      plane.remove().exceptionally(failure -> null).toCompletableFuture().join();
-    }
+    plane.remove().exceptionally(failure -> null).toCompletableFuture().join();
     plane.close();
   }
 
-  /** Ends the session, and leaves the containers and the kernel's configuration in place. */
+  /** Ends the session, and leaves the kernel's configuration in place. */
   void detach() {
-    runtime.detach();
     unfollow();
     plane.close();
   }
@@ -198,7 +176,7 @@ final class KernelPlaneSession {
         new KernelNode(id, plane, loop, start, overlays -> names().listenOn(overlays));
     DnsServer server =
         DnsServer.builder(path.wanted().toString(), new Discovery(states), holders, Chance.secure())
-            .upstreams(() -> runtime.settings().options().nameServers())
+            .upstreams(() -> tools.description().settings().options().nameServers())
             .askers(new DnsClients(id, states, made))
             .onThread(enter)
             .build();

@@ -9,9 +9,9 @@ import java.util.Map;
  * fileBytes} bytes each.
  */
 record LogRotation(long fileBytes, int count) {
-  static final LogRotation DEFAULT =
-      new LogRotation(
-          DockerRuntime.Builder.DEFAULT_LOG_FILE_BYTES, DockerRuntime.Builder.DEFAULT_LOG_FILES);
+  static final long DEFAULT_FILE_BYTES = 10L << 20;
+  static final int DEFAULT_FILES = 3;
+  static final LogRotation DEFAULT = new LogRotation(DEFAULT_FILE_BYTES, DEFAULT_FILES);
 
   /**
    * Returns the log driver settings that enforce this limit. Docker uses the {@code local} driver,

@@ -23,7 +23,7 @@ final class MemoryFolder {
    * requires an engine on this machine, and that {@code /dev/shm} exists.
    */
   static boolean isPossible(EngineAddress engine) {
-    return engine.isLocal() && Files.isDirectory(MEMORY);
+    return Transports.isLocal(engine) && Files.isDirectory(MEMORY);
   }
 
   /**

@@ -2,10 +2,6 @@ package io.swarm4j.docker;
 
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.model.AccessMode;
-import com.github.dockerjava.api.model.Bind;
-import com.github.dockerjava.api.model.HostConfig;
-import com.github.dockerjava.api.model.Volume;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
@@ -45,7 +41,6 @@ final class PodMounts {
   private final EngineConnection engine;
   private final TaskContext task;
   private final List<Mount> mounts = new ArrayList<>();
-  private final List<Bind> created = new ArrayList<>();
   private final List<Mount> local = new ArrayList<>();
   private final List<Mount> erasable = new ArrayList<>();
   private final Map<String, TaskFile> copied = new LinkedHashMap<>();
@@ -76,7 +71,7 @@ final class PodMounts {
     byTarget.keySet().removeAll(inMemory);
     byTarget.values().forEach(mount -> add(mount, disk));
     planFiles(Stream.concat(byTarget.keySet().stream(), inMemory.stream()).toList());
-    ContainerMounts.requireKnown(mounts, engine);
+    ContainerMounts.requireSupported(mounts, task.files(), engine, EngineSettings.DEFAULT);
   }
 
   /** Returns the paths at which an image declares volumes. */
@@ -102,9 +97,12 @@ final class PodMounts {
         erasable.add(volume);
       }
     } else if (mount.type() == MountType.BIND && !Files.exists(Path.of(source))) {
-      // Only the older form of a bind mount lets the engine create the folder, as Compose does.
-      created.add(
-          new Bind(source, new Volume(mount.target()), AccessMode.fromBoolean(!mount.readOnly())));
+      // The engine creates the folder, as it does for Compose.
+      mounts.add(
+          mount.withOptions(
+              Stream.concat(mount.options().stream(), Stream.of(ContainerMounts.CREATE_SOURCE))
+                  .distinct()
+                  .toList()));
     } else {
       mounts.add(mount);
       if (mount.type() == MountType.BIND) {
@@ -150,13 +148,7 @@ final class PodMounts {
       String folder = session.filesOnHost();
       inAnchor.forEach(
           (name, file) ->
-              mounts.add(
-                  MountBuilder.builder()
-                      .type(MountType.BIND)
-                      .source(folder + "/" + name)
-                      .target(file.path())
-                      .readOnly(true)
-                      .build()));
+              mounts.add(Mount.bind(folder + "/" + name, file.path()).withReadOnly(true)));
     }
   }
 
@@ -167,18 +159,6 @@ final class PodMounts {
   /** Returns the named volumes whose content the loss of the task's disk erases. */
   List<Mount> erasable() {
     return erasable;
-  }
-
-  /** Completes the request that creates the container, which already has {@link #mounts}. */
-  void complete(HostConfig config) {
-    List<Bind> binds = new ArrayList<>(created);
-    if (engine.isPodman()) {
-      PodmanMounts.requireSupported(mounts, task.files(), EngineSettings.DEFAULT);
-      PodmanMounts.provideVolumes(mounts, engine);
-      PodmanMounts.keepVolumesEmpty(config);
-      binds.addAll(List.of(config.getBinds()));
-    }
-    config.withBinds(binds);
   }
 
   /** Copies the secrets and configs into a new container. */

@@ -6,7 +6,6 @@ import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Device;
 import com.github.dockerjava.api.model.HostConfig;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.internal.EngineLabels;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ContainerHostName;
@@ -124,10 +123,10 @@ record PodPlan(TaskContext task, EngineLabels settings) {
                 session.name("tasks"),
                 task,
                 LogRotation.DEFAULT.driver(engine.isPodman()),
-                Attachments.on(mode),
+                ContainerPlan.onNetwork(mode),
                 mounts.mounts(),
                 Map.of())
-            .applyTo(engine.create(image))
+            .command(engine, image)
             // The agent runs the health check, so that it works alike on every engine.
             .withHealthcheck(DockerHealthChecks.none());
     Map<String, String> labels = new LinkedHashMap<>(Objects.requireNonNull(command.getLabels()));

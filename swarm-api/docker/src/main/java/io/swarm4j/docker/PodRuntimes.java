@@ -54,7 +54,6 @@ final class PodRuntimes implements ContainerRuntimes {
   /** The collaborators that all tasks share. */
   record Parts(
       ContainerTools tools,
-      NodeDescription description,
       Supplier<View> views,
       EngineSession session,
       SessionImages images,
@@ -96,9 +95,7 @@ final class PodRuntimes implements ContainerRuntimes {
   @Override
   public void begin(Supplier<View> views, @Nullable PacketFaults faults) {
     String id = HexFormat.of().toHexDigits(time.newChance().nextLong()).substring(0, 10);
-    // This runtime runs no task. It provides the clients and threads for the engine.
-    DockerRuntime engine = resources.own(connect(id));
-    ContainerTools tools = engine.tools();
+    ContainerTools tools = resources.own(connect());
     SessionImages images = new SessionImages(tools);
     try {
       EngineSession session = resources.own(new EngineSession(tools, id, images.helper()));
@@ -107,24 +104,25 @@ final class PodRuntimes implements ContainerRuntimes {
       parts =
           new Parts(
               tools,
-              engine.describe(),
               views,
               session,
               images,
               pods,
               fronts,
-              new DiskErasure(session));
+              new DiskErasure(session, tools.engine()));
     } catch (InterruptedException stop) {
       throw interrupted(stop);
     }
     follow(-1);
   }
 
-  private DockerRuntime connect(String id) {
+  private ContainerTools connect() {
     try {
-      return DockerRuntime.builder(time, "swarm4j-" + id)
-          .engine(EngineDiscovery.ofProcess().find())
-          .build();
+      EngineConnection engine =
+          EngineConnection.open(
+              EngineDiscovery.ofProcess().find(), EngineConnection.DEFAULT_ANSWER_LIMIT);
+      return new ContainerTools(
+          time, engine, PullPolicy.MISSING, RegistryCredentials.STORED, new PulledImages(null));
     } catch (UnavailableException absent) {
       if (services.isEmpty()) {
         throw absent;
@@ -266,7 +264,7 @@ final class PodRuntimes implements ContainerRuntimes {
 
     @Override
     public NodeDescription describe() {
-      return parts.description();
+      return parts.tools().description().latest();
     }
 
     @Override
@@ -274,7 +272,7 @@ final class PodRuntimes implements ContainerRuntimes {
       // The author of a test may choose any privileges, as with docker compose, but a tenant may
       // not.
       if (context.scope() != null) {
-        DockerRuntime.admit(AdmissionPolicy.STANDARD, context);
+        ContainerAdmission.admit(AdmissionPolicy.STANDARD, context);
       }
       PodTask task = new PodTask(context, parts, tasks::remove);
       tasks.add(task);

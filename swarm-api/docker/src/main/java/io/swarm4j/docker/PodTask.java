@@ -1,20 +1,14 @@
 package io.swarm4j.docker;
 
-import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.model.WaitResponse;
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.Container.ProbeResult;
-import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.NetProbe;
-import io.swarm4j.agent.ProcessTable;
-import io.swarm4j.agent.SteppedContainer;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.TaskFailure;
-import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.Relays;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.internal.Closeables;
@@ -23,8 +17,8 @@ import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
-import io.swarm4j.model.Usage;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.store.history.Step;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -34,12 +28,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -51,15 +43,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs one task in the {@link Pod} of its slot. Unlike a {@link DockerContainer}, it may restart
- * the container of an earlier task, and it does not outlast an outage of the engine.
+ * Runs one task in the {@link Pod} of its slot. Unlike a server's task, it may restart the
+ * container of an earlier task, and it does not outlast an outage of the engine.
  *
- * <p>{@link SteppedContainer} orders the lifecycle steps on the runtime's loop. Each step calls the
- * engine on a worker thread, and one such thread waits for the container's exit.
+ * <p>One worker thread waits for the container's exit.
  */
-final class PodTask extends SteppedContainer {
+final class PodTask extends EngineTask {
   private static final Logger LOG = LoggerFactory.getLogger(PodTask.class);
-  private static final int KILLED = 137;
 
   /** The grace period when the swarm closes, for a spec that sets none. */
   private static final Duration CLOSING_GRACE = Duration.ofSeconds(2);
@@ -73,13 +63,9 @@ final class PodTask extends SteppedContainer {
 
   private final TaskContext context;
   private final PodRuntimes.Parts parts;
-  private final ContainerTools tools;
   private final Consumer<PodTask> removed;
-  private final CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
   private final CompletableFuture<@Nullable Void> erased = new CompletableFuture<>();
   private final CountDownLatch released = new CountDownLatch(1);
-  private final LastUsage lastUsage = new LastUsage();
-  private volatile @Nullable InspectImageResponse image;
   private volatile @Nullable Pod pod;
   private volatile @Nullable PodPorts ports;
   private volatile boolean awaitsPorts = true;
@@ -97,12 +83,10 @@ final class PodTask extends SteppedContainer {
    * @param removed is called when the task has been removed
    */
   PodTask(TaskContext context, PodRuntimes.Parts parts, Consumer<PodTask> removed) {
-    super(context.task().id(), context.name(), parts.tools().loop());
+    super(context.task().id(), context.name(), parts.tools());
     this.context = context;
     this.parts = parts;
-    this.tools = parts.tools();
     this.removed = removed;
-    Callbacks.whenComplete(exit(), (exit, failure) -> hasRun.complete(false));
   }
 
   TaskContext context() {
@@ -113,27 +97,22 @@ final class PodTask extends SteppedContainer {
     return context.service().task().container();
   }
 
-  private String id() {
+  @Override
+  protected String containerId() {
     return Objects.requireNonNull(pod, "the task has no container yet").container();
   }
 
   // --- Lifecycle steps ---
 
   @Override
-  protected CompletionStage<Void> doPrepare() {
-    return tools
-        .work()
-        .<Void>call(
-            () -> {
-              image =
-                  context.scope() == null
-                      ? parts.images().of(context.service())
-                      : tools.images().ensure(context, progress -> {}, cancel -> {});
-              if (parts.pods().isFirstOfSlot(context)) {
-                claim();
-              }
-              return null;
-            });
+  protected void prepareNow() throws IOException, InterruptedException {
+    image =
+        context.scope() == null
+            ? parts.images().of(context.service())
+            : tools.images().ensure(context, progress -> {}, cancel -> {});
+    if (parts.pods().isFirstOfSlot(context)) {
+      claim();
+    }
   }
 
   private Pod claim() throws IOException, InterruptedException {
@@ -160,11 +139,7 @@ final class PodTask extends SteppedContainer {
   }
 
   @Override
-  protected CompletionStage<ContainerStatus> doStart() {
-    return tools.work().call(this::startNow);
-  }
-
-  private ContainerStatus startNow() throws IOException, InterruptedException {
+  protected ContainerStatus startNow() throws IOException, InterruptedException {
     Pod own = claim();
     parts.fronts().refresh();
     parts.pods().connect(context, own);
@@ -180,9 +155,9 @@ final class PodTask extends SteppedContainer {
     try {
       tools.onEngine().start(own.container());
     } catch (RuntimeException failure) {
-      throw tools.ends().startFailed(failure, image);
+      throw startFailed(failure);
     }
-    hasRun.complete(true);
+    openLog();
     tools.work().execute(() -> awaitExit(own));
     if (namespace != null) {
       // A container whose helper has gone has no network, so it is replaced.
@@ -227,7 +202,7 @@ final class PodTask extends SteppedContainer {
           public void onNext(WaitResponse ignored) {}
         }) {
       tools.engine().streams().waitContainerCmd(own.container()).exec(waiting).await();
-      exit = tools.ends().of(tools.onEngine().inspect(own.container()), image);
+      exit = exitOf(tools.onEngine().inspect(own.container()));
     } catch (InterruptedException | RuntimeException lost) {
       exit = new Exit(KILLED, false, "the container is lost: " + EngineFailures.text(lost));
     }
@@ -271,11 +246,7 @@ final class PodTask extends SteppedContainer {
 
   @Override
   protected void askToEnd() {
-    Object ofImage =
-        image != null && image.getRawValues().get("Config") instanceof Map<?, ?> config
-            ? config.get("StopSignal")
-            : null;
-    String otherwise = ofImage instanceof String name && !name.isEmpty() ? name : "SIGTERM";
+    String otherwise = stopSignal(Objects.requireNonNull(image));
     inBackground(() -> send(Objects.requireNonNullElse(spec().stopSignal(), otherwise)));
     if (parts.pods().isClosing() && spec().stopGracePeriod() == null) {
       loop().schedule(CLOSING_GRACE, this::forceToEnd);
@@ -287,15 +258,9 @@ final class PodTask extends SteppedContainer {
     inBackground(() -> send("SIGKILL"));
   }
 
-  private void inBackground(Runnable step) {
+  private void inBackground(Step step) {
     Callbacks.whenComplete(
-        tools
-            .work()
-            .call(
-                () -> {
-                  step.run();
-                  return true;
-                }),
+        onWorker(step),
         (done, failure) -> {
           if (failure != null) {
             LOG.debug("a call to the engine for task={} has failed", context.name(), failure);
@@ -313,7 +278,7 @@ final class PodTask extends SteppedContainer {
     }
     if (signal.equals("SIGSTOP")) {
       if (!paused) {
-        tools.engine().calls().pauseContainerCmd(id()).exec();
+        tools.engine().calls().pauseContainerCmd(containerId()).exec();
         paused = true;
       }
       return;
@@ -321,11 +286,11 @@ final class PodTask extends SteppedContainer {
     boolean resumes = paused && signal.equals("SIGCONT");
     // Docker kills a paused container without letting it run again, but Podman refuses to.
     if (resumes || (paused && (!signal.equals("SIGKILL") || tools.engine().isPodman()))) {
-      tools.engine().calls().unpauseContainerCmd(id()).exec();
+      tools.engine().calls().unpauseContainerCmd(containerId()).exec();
       paused = false;
     }
     if (!resumes) {
-      tools.onEngine().kill(id(), signal);
+      tools.onEngine().kill(containerId(), signal);
     }
   }
 
@@ -341,38 +306,24 @@ final class PodTask extends SteppedContainer {
     return erasesDisk && name.equals("KILL") ? sent.thenCompose(done -> erased) : sent;
   }
 
-  private <T extends @Nullable Object> CompletionStage<T> whileRunning(Callable<T> call) {
-    return isRunning() ? tools.work().call(call) : CompletableFuture.failedFuture(notRunning());
-  }
-
-  private TaskFailure notRunning() {
-    return EngineFailures.startFailed("task " + context.name() + " is not running");
-  }
-
   @Override
   protected CompletionStage<Void> doRemove() {
-    return tools
-        .work()
-        .<Void>call(
-            () -> {
-              Pod own = pod;
-              if (own != null) {
-                own.forget(this);
-                parts.pods().removeIfUnneeded(own);
-              }
-              removed.accept(this);
-              return null;
-            });
+    return onWorker(
+        () -> {
+          Pod own = pod;
+          if (own != null) {
+            own.forget(this);
+            parts.pods().removeIfUnneeded(own);
+          }
+          removed.accept(this);
+        });
   }
 
   // --- Health and ports ---
 
   @Override
   public Optional<HealthCheck> imageHealth() {
-    InspectImageResponse found = image;
-    return found == null || found.getConfig() == null
-        ? Optional.empty()
-        : DockerHealthChecks.ofImage(found.getConfig().getHealthcheck()).map(this::checkedEarly);
+    return super.imageHealth().map(this::checkedEarly);
   }
 
   /**
@@ -414,18 +365,7 @@ final class PodTask extends SteppedContainer {
   }
 
   @Override
-  public CompletionStage<ProbeResult> probe(Probe probe, Duration timeout) {
-    if (!isRunning()) {
-      return CompletableFuture.completedFuture(
-          new ProbeResult(false, -1, "the task is not running"));
-    }
-    return tools
-        .work()
-        .callWithin(timeout, () -> run(probe, timeout), () -> ProbeResult.late(timeout))
-        .exceptionally(failure -> new ProbeResult(false, 1, EngineFailures.text(failure)));
-  }
-
-  private ProbeResult run(Probe probe, Duration timeout) throws Exception {
+  protected ProbeResult runProbe(Probe probe, Duration timeout) throws Exception {
     PodPorts known = ports;
     ProbeResult result;
     if (known != null && probe instanceof Probe.Tcp tcp) {
@@ -438,7 +378,7 @@ final class PodTask extends SteppedContainer {
     } else if (known != null && isEarly && known.scan().toCompletableFuture().get().isEmpty()) {
       return new ProbeResult(false, 1, "the container does not listen on any port yet");
     } else {
-      result = new ContainerProbes(tools, context, this::id, () -> null).run(probe, timeout);
+      result = super.runProbe(probe, timeout);
     }
     if (known != null && result.healthy()) {
       known.scan().toCompletableFuture().get(); // A healthy task must be reachable at once.
@@ -482,21 +422,11 @@ final class PodTask extends SteppedContainer {
         });
   }
 
-  // --- Logs, commands and usage ---
+  // --- Logs and usage ---
 
   @Override
-  public AutoCloseable logs(LogOptions options, LogSink sink) {
-    LateReading reading = new LateReading();
-    Callbacks.thenAccept(
-        hasRun,
-        started -> {
-          if (started) {
-            reading.begin(new ContainerLogReading(tools, new OwnLog(), ownPart(options), sink));
-          } else {
-            sink.end();
-          }
-        });
-    return reading;
+  protected ContainerLogReading newLogReading(LogOptions options, LogSink sink) {
+    return new ContainerLogReading(tools, new OwnLog(), ownPart(options), sink);
   }
 
   private LogOptions ownPart(LogOptions wanted) {
@@ -514,7 +444,7 @@ final class PodTask extends SteppedContainer {
   private final class OwnLog implements ContainerLogReading.Source {
     @Override
     public String id() {
-      return PodTask.this.id();
+      return containerId();
     }
 
     @Override
@@ -529,26 +459,7 @@ final class PodTask extends SteppedContainer {
   }
 
   @Override
-  public Interaction exec(ExecSpec command, ExecStreams streams) {
-    return isRunning()
-        ? EngineCommand.start(tools.engine(), tools.work(), id(), command, streams)
-        : Interaction.failed(notRunning());
-  }
-
-  @Override
-  public CompletionStage<ProcessTable> processes(List<String> options) {
-    return whileRunning(() -> tools.onEngine().processes(id(), options));
-  }
-
-  @Override
-  public CompletionStage<Usage> usage() {
-    return isRunning()
-        ? tools
-            .work()
-            .call(
-                () ->
-                    lastUsage.note(
-                        new ContainerMeter(Path.of("/"), id(), 0, false).read(tools.engine())))
-        : CompletableFuture.completedFuture(lastUsage.ofEnded());
+  protected @Nullable ContainerMeter meter() {
+    return isRunning() ? new ContainerMeter(Path.of("/"), containerId(), 0, false) : null;
   }
 }

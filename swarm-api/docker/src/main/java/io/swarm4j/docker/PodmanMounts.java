@@ -1,18 +1,12 @@
 package io.swarm4j.docker;
 
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.model.AccessMode;
-import com.github.dockerjava.api.model.Bind;
-import com.github.dockerjava.api.model.HostConfig;
-import com.github.dockerjava.api.model.SELContext;
-import com.github.dockerjava.api.model.Volume;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Mount.MountType;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -29,9 +23,8 @@ final class PodmanMounts {
    */
   private static final Pattern SEPARATOR = Pattern.compile("[,\"\\r\\n]");
 
-  private static final String CREATE_SOURCE = "CreateMountpoint";
   private static final Set<String> SUPPORTED_OPTIONS =
-      Set.of("NonRecursive", "ReadOnlyNonRecursive", CREATE_SOURCE);
+      Set.of("NonRecursive", "ReadOnlyNonRecursive", ContainerMounts.CREATE_SOURCE);
 
   private PodmanMounts() {}
 
@@ -56,7 +49,7 @@ final class PodmanMounts {
         throw unsupported(mount.target(), "nocopy for a path with a colon");
       }
       if (mount.type() == MountType.BIND
-          && !mount.options().contains(CREATE_SOURCE)
+          && !mount.options().contains(ContainerMounts.CREATE_SOURCE)
           && engine.sharesFiles()
           // Rejects a missing source here, because Podman would create an empty directory instead
           // of failing.
@@ -122,30 +115,5 @@ final class PodmanMounts {
     } catch (DockerException absent) {
       throw EngineFailures.startFailed("volume " + name + ": " + EngineFailures.text(refused));
     }
-  }
-
-  /**
-   * Moves the volume mounts that have {@code nocopy} to the legacy {@code Binds} list, which is the
-   * only place where Podman honours that option.
-   */
-  static void keepVolumesEmpty(HostConfig config) {
-    var mounts = new ArrayList<com.github.dockerjava.api.model.Mount>();
-    List<Bind> binds = new ArrayList<>();
-    for (var mount : Objects.requireNonNull(config.getMounts())) {
-      var options = mount.getVolumeOptions();
-      if (options != null && Boolean.TRUE.equals(options.getNoCopy())) {
-        AccessMode access = AccessMode.fromBoolean(!Boolean.TRUE.equals(mount.getReadOnly()));
-        binds.add(
-            new Bind(
-                mount.getSource(),
-                new Volume(mount.getTarget()),
-                access,
-                SELContext.DEFAULT,
-                true));
-      } else {
-        mounts.add(mount);
-      }
-    }
-    config.withMounts(mounts).withBinds(binds);
   }
 }

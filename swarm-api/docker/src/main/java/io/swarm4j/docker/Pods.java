@@ -128,7 +128,6 @@ final class Pods {
     CreateContainerCmd command =
         plan.container(engine, session, SessionImages.id(image), mounts, plan.networkMode());
     HostConfig config = Objects.requireNonNull(command.getHostConfig());
-    mounts.complete(config);
     Pod.Namespace namespace =
         plan.needsHelper() ? newNamespace(plan, config) : namespaceOf(plan.networkOwner());
     Closeables undo = new Closeables();

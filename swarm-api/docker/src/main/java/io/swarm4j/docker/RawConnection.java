@@ -31,7 +31,7 @@ interface RawConnection extends AutoCloseable {
 
   /** Opens a Unix socket, TCP or TLS connection to the engine, depending on its address. */
   static RawConnection open(EngineAddress address) throws IOException {
-    if (address.isLocal()) {
+    if (Transports.isLocal(address)) {
       SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
       try {
         channel.connect(UnixDomainSocketAddress.of(Path.of(address.uri().getPath())));
@@ -41,7 +41,7 @@ interface RawConnection extends AutoCloseable {
         throw failure;
       }
     }
-    if (address.isPipe()) {
+    if (Transports.isPipe(address)) {
       Socket pipe = new NamedPipeSocket(address.uri().getPath());
       pipe.connect(null);
       return new OverSocket(pipe);

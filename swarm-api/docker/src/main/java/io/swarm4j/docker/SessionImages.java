@@ -104,7 +104,9 @@ final class SessionImages {
     String found = name;
     try (Progress progress = new Progress((builds ? "building " : "pulling ") + name)) {
       if (builds) {
-        found = ImageBuild.run(tools, name, settings, line -> progress.latest = line);
+        found =
+            ImageBuild.run(
+                tools.engine(), tools.images(), name, settings, line -> progress.latest = line);
       } else if (policy.equals("never")) {
         throw missing(name, "pull_policy is never, so load the image into the engine first");
       } else {

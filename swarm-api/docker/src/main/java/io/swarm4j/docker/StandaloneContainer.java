@@ -74,7 +74,9 @@ final class StandaloneContainer implements Container {
   private final AtomicReference<@Nullable Instant> seekUntil = new AtomicReference<>();
   private volatile boolean asksEngine;
   private final @Nullable TaskContext context;
-  private final DockerRuntime runtime;
+  private final ManagedContainers managed;
+  private final ServerTools server;
+  private final ContainerTools tools;
   private final CompletableFuture<Exit> exit = new CompletableFuture<>();
   private volatile @Nullable String id;
   private volatile boolean added;
@@ -84,10 +86,12 @@ final class StandaloneContainer implements Container {
   private volatile Consumer<@Nullable Integer> onStandstill = news -> {};
   private volatile Consumer<Ip> onAddress = news -> {};
 
-  StandaloneContainer(TaskContext context, DockerRuntime runtime) {
+  StandaloneContainer(TaskContext context, ManagedContainers managed) {
     this.task = context.task().id();
     this.context = context;
-    this.runtime = runtime;
+    this.managed = managed;
+    this.server = managed.server();
+    this.tools = server.common();
   }
 
   /**
@@ -97,12 +101,14 @@ final class StandaloneContainer implements Container {
    * @param addedTo the container's id if the container was connected to the task's network after
    *     its creation, or null if it was created with that network
    */
-  StandaloneContainer(TaskId task, @Nullable String addedTo, DockerRuntime runtime) {
+  StandaloneContainer(TaskId task, @Nullable String addedTo, ManagedContainers managed) {
     this.added = addedTo != null;
     this.task = task;
     this.context = null;
     this.id = addedTo;
-    this.runtime = runtime;
+    this.managed = managed;
+    this.server = managed.server();
+    this.tools = server.common();
   }
 
   @Override
@@ -113,22 +119,18 @@ final class StandaloneContainer implements Container {
   @Override
   public CompletionStage<Void> prepare() {
     TaskContext wanted = Objects.requireNonNull(context);
-    return runtime
-        .tools()
+    return tools
         .work()
         .call(
             () -> {
-              networks = runtime.tools().networking().attach(wanted);
+              networks = server.networking().attach(wanted);
               return null;
             });
   }
 
   @Override
   public CompletionStage<ContainerStatus> start() {
-    runtime
-        .tools()
-        .loop()
-        .schedule(TIMEOUT, () -> runtime.tools().work().execute(this::endIfAbsent));
+    tools.loop().schedule(TIMEOUT, () -> tools.work().execute(this::endIfAbsent));
     return CompletableFuture.completedFuture(
         new ContainerStatus(task.toString(), 0, null, List.of()));
   }
@@ -163,10 +165,7 @@ final class StandaloneContainer implements Container {
           "the search for the standalone container of task={} failed and will be retried",
           task,
           unknown);
-      runtime
-          .tools()
-          .loop()
-          .schedule(TIMEOUT, () -> runtime.tools().work().execute(this::endIfAbsent));
+      tools.loop().schedule(TIMEOUT, () -> tools.work().execute(this::endIfAbsent));
     }
   }
 
@@ -176,7 +175,7 @@ final class StandaloneContainer implements Container {
    */
   private @Nullable String container() {
     if (id == null) {
-      runtime.tools().onEngine().findStandaloneContainer(task).ifPresent(found -> id = found);
+      server.owned().findStandaloneContainer(task).ifPresent(found -> id = found);
     }
     return id;
   }
@@ -202,7 +201,7 @@ final class StandaloneContainer implements Container {
       expectStart();
     }
     if (List.of("start", "die", "destroy").contains(action)) {
-      runtime.tools().work().execute(() -> poll(action.equals("destroy")));
+      tools.work().execute(() -> poll(action.equals("destroy")));
     }
   }
 
@@ -214,27 +213,23 @@ final class StandaloneContainer implements Container {
    */
   void expectStart() {
     String container = id;
-    Instant end = runtime.tools().loop().now().plus(START_TIMEOUT);
+    Instant end = tools.loop().now().plus(START_TIMEOUT);
     if (container != null && seekUntil.getAndSet(end) == null) {
-      runtime.tools().work().execute(() -> seek(new StartingContainer(container)));
+      tools.work().execute(() -> seek(new StartingContainer(container)));
     }
   }
 
   private void seek(StartingContainer container) {
-    KernelNetworking kernel = runtime.tools().kernel();
+    KernelNetworking kernel = server.kernel();
     Instant end = seekUntil.get();
     if (kernel == null
         || end == null
         || exit.isDone()
-        || runtime.tools().loop().now().isAfter(end)
+        || tools.loop().now().isAfter(end)
         || container.processes().stream().anyMatch(pid -> kernel.starting(task, pid, asksEngine))) {
       seekUntil.set(null);
     } else {
-      runtime
-          .tools()
-          .loop()
-          .schedule(
-              START_POLL_INTERVAL, () -> runtime.tools().work().execute(() -> seek(container)));
+      tools.loop().schedule(START_POLL_INTERVAL, () -> tools.work().execute(() -> seek(container)));
     }
   }
 
@@ -274,10 +269,10 @@ final class StandaloneContainer implements Container {
    * the container.
    */
   private synchronized CompletionStage<Void> follow(String container) {
-    InspectContainerResponse found = runtime.tools().onEngine().inspect(container);
+    InspectContainerResponse found = tools.onEngine().inspect(container);
     int pid = Objects.requireNonNullElse(found.getState().getPid(), 0);
     Set<String> own = own(found);
-    KernelNetworking kernel = runtime.tools().kernel();
+    KernelNetworking kernel = server.kernel();
     exitCode =
         pid == 0
             ? Math.toIntExact(Objects.requireNonNullElse(found.getState().getExitCodeLong(), 0L))
@@ -287,11 +282,11 @@ final class StandaloneContainer implements Container {
       kernel.proxied(task, publishedPorts(found));
     }
     if (!added || kernel == null) {
-      runtime.tools().networking().adopted(task, pid, own);
+      server.networking().adopted(task, pid, own);
       // Asks the engine for the container's address only if the kernel data plane is not in use.
       // That data plane always reaches the container at its overlay addresses, even if the
       // container is also connected to other networks of the engine.
-      Ip now = kernel == null ? runtime.tools().onEngine().address(found) : null;
+      Ip now = kernel == null ? tools.onEngine().address(found) : null;
       if (now != null) {
         address = now;
         onAddress.accept(now);
@@ -360,13 +355,12 @@ final class StandaloneContainer implements Container {
   @Override
   public CompletionStage<Void> remove() {
     end("the swarm released the standalone container's network addresses");
-    return runtime
-        .tools()
+    return tools
         .work()
         .call(
             () -> {
               leaveOverlays();
-              runtime.removed(this);
+              managed.removed(this);
               return null;
             });
   }
@@ -393,8 +387,8 @@ final class StandaloneContainer implements Container {
   private synchronized void leave() {
     String present = container();
     if (present != null) {
-      new StandaloneEndpoints(runtime.tools().engine())
-          .disconnect(present, own(runtime.tools().onEngine().inspect(present)));
+      new StandaloneEndpoints(tools.engine())
+          .disconnect(present, own(tools.onEngine().inspect(present)));
     }
   }
 
@@ -415,8 +409,7 @@ final class StandaloneContainer implements Container {
    */
   @Override
   public Interaction exec(ExecSpec spec, ExecStreams streams) {
-    return Interaction.of(
-        runtime.tools().work().call(() -> run(spec.command(), streams)), () -> {});
+    return Interaction.of(tools.work().call(() -> run(spec.command(), streams)), () -> {});
   }
 
   private int run(List<String> command, ExecStreams streams) throws IOException {
@@ -427,7 +420,10 @@ final class StandaloneContainer implements Container {
           case Guests.DISCONNECT -> toJson(disconnect());
           default ->
               new StandaloneCreateRequest(request)
-                  .on(prepared(), Objects.requireNonNull(context), runtime.labels(this));
+                  .on(
+                      prepared(),
+                      Objects.requireNonNull(context),
+                      StandaloneLabels.of(server.owned().owner(), task));
         };
     streams.stdout().write(answer);
     return 0;
@@ -445,7 +441,7 @@ final class StandaloneContainer implements Container {
 
   private synchronized Answer connect(String container, JsonNode asked) {
     List<NetworkEndpoint> places = prepared().endpoints();
-    if (runtime.tools().kernel() == null || places.isEmpty()) {
+    if (server.kernel() == null || places.isEmpty()) {
       return refusal(
           501,
           "an existing container can be connected to a swarm network only with the kernel data"
@@ -455,10 +451,9 @@ final class StandaloneContainer implements Container {
     added = true;
     id = container;
     Answer answer =
-        new StandaloneEndpoints(runtime.tools().engine())
-            .connect(container, places.get(0), asked, task);
+        new StandaloneEndpoints(tools.engine()).connect(container, places.get(0), asked, task);
     if (answer.status() == 200) {
-      Objects.requireNonNull(runtime.tools().kernel())
+      Objects.requireNonNull(server.kernel())
           .await(follow(container), "access to the virtual IPs of services");
     }
     return answer;
@@ -471,7 +466,7 @@ final class StandaloneContainer implements Container {
    */
   private synchronized Answer disconnect() {
     try {
-      Objects.requireNonNull(runtime.tools().kernel()).leaving(task);
+      Objects.requireNonNull(server.kernel()).leaving(task);
       leave();
     } catch (RuntimeException failure) {
       poll();

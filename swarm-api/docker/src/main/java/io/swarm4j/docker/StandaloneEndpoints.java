@@ -102,7 +102,7 @@ final class StandaloneEndpoints {
   }
 
   private static boolean isOfSwarm(String network) {
-    return network.startsWith(KernelDocker.NETWORK_PREFIX);
+    return network.startsWith(EngineNetworks.PREFIX);
   }
 
   /**

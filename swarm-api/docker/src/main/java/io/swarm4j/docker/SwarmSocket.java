@@ -1,18 +1,13 @@
 package io.swarm4j.docker;
 
-import com.github.dockerjava.api.command.InspectContainerResponse;
 import io.swarm4j.internal.OwnedFolders;
-import io.swarm4j.model.Mount;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.seal.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,20 +29,21 @@ import org.slf4j.LoggerFactory;
 public final class SwarmSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmSocket.class);
   private static final String NAME = "docker.sock";
-  private static final int TIMEOUT_SECONDS = 30;
 
   private final Path ofEngine;
   private final Path folder;
 
-  /** The path at which Swarm4J 0.2.0 placed the socket. */
-  private final Path former;
-
-  private final CountDownLatch served = new CountDownLatch(1);
+  private final SocketMounts mounts;
 
   private SwarmSocket(Path ofEngine, String owner) {
     this.ofEngine = ofEngine;
     this.folder = MemoryFolder.of("socket", owner, ofEngine.toString());
-    this.former = MemoryFolder.of("socket", owner).resolve(NAME);
+    this.mounts =
+        new SocketMounts(
+            ofEngine,
+            file(),
+            MemoryFolder.of("socket", owner).resolve(NAME),
+            new CountDownLatch(1));
   }
 
   /**
@@ -85,6 +81,10 @@ public final class SwarmSocket implements AutoCloseable {
     }
   }
 
+  SocketMounts mounts() {
+    return mounts;
+  }
+
   Path file() {
     return folder.resolve(NAME);
   }
@@ -104,60 +104,7 @@ public final class SwarmSocket implements AutoCloseable {
           ofEngine,
           FileErrors.reason(failed, ofEngine));
     }
-    served.countDown();
-  }
-
-  /**
-   * Returns the mounts with each bind mount of the container engine's socket replaced by a mount of
-   * this node's API socket. If a mount is replaced, this method blocks for up to 30 seconds until
-   * the node serves the socket.
-   */
-  List<Mount> inPlace(List<Mount> mounts) {
-    if (mounts.stream().noneMatch(this::isOfEngine)) {
-      return mounts;
-    }
-    awaitServed();
-    return mounts.stream()
-        .map(
-            each ->
-                isOfEngine(each) ? each.withSource(file().toString()).withOptions(List.of()) : each)
-        .toList();
-  }
-
-  private boolean isOfEngine(Mount mount) {
-    try {
-      return mount.type() == Mount.MountType.BIND
-          && mount.source() != null
-          && Files.isSameFile(Path.of(mount.source()), ofEngine);
-    } catch (IOException | InvalidPathException noFile) {
-      return false;
-    }
-  }
-
-  private void awaitServed() {
-    try {
-      if (served.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        return;
-      }
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-    }
-    String text =
-        "the socket "
-            + ofEngine
-            + " cannot be mounted because the node does not serve its Engine API yet";
-    throw EngineFailures.startFailed(text);
-  }
-
-  /**
-   * Returns whether a container has a mount of this socket. A container that was started before the
-   * node restarted still has the old socket mounted, on which nothing listens any more.
-   */
-  boolean isMountedBy(InspectContainerResponse container) {
-    return container.getMounts() != null
-        && container.getMounts().stream()
-            .map(mount -> String.valueOf(mount.getSource()))
-            .anyMatch(List.of(file().toString(), former.toString())::contains);
+    mounts.served().countDown();
   }
 
   /** Deletes the socket's directory. */

@@ -22,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -153,7 +152,7 @@ class TaskCleanupTest {
       await(container.remove());
 
       assertThat(secret.getParent()).doesNotExist();
-      assertThat(runtime.tasks()).isEmpty();
+      assertThat(runtime.managed().tasks()).isEmpty();
     }
   }
 
@@ -181,12 +180,7 @@ class TaskCleanupTest {
     host.docker("create", "--name", "stopped", "--network", "swarm4j-used", "swarm4j/base", "true");
 
     try (DockerRuntime runtime =
-        on(host)
-            .networkingBy(
-                engine ->
-                    new KernelNetworking(
-                        engine, new CompletableFuture<>(), new HostSubnets(), () -> {}))
-            .build()) {
+        on(host).networkingBy(engine -> new KernelNetworking(engine, () -> {})).build()) {
       await(runtime.recover());
 
       assertThat(host.docker("network", "ls", "-f", "name=swarm4j-", "--format", "{{.Name}}"))
