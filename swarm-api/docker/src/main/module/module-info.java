@@ -15,5 +15,5 @@ module io.swarm4j.docker {
   exports io.swarm4j.docker;
 
   provides io.swarm4j.internal.ContainerRuntimes.Provider with
-      io.swarm4j.docker.PodRuntimes.Finder;
+      io.swarm4j.docker.internal.pod.PodRuntimes.Finder;
 }

@@ -8,6 +8,8 @@ import io.swarm4j.agent.Container;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
 import io.swarm4j.docker.RecordedEngine.Version;
+import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.kernel.EngineNetworks;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.Ip;

@@ -1,5 +1,7 @@
 package io.swarm4j.docker;
 
+import io.swarm4j.docker.internal.server.MemoryFolder;
+import io.swarm4j.docker.internal.server.SocketMounts;
 import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.seal.FileErrors;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PayloadVersion;

@@ -12,6 +12,7 @@ import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TerminalSize;
+import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.GenericResource;

@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * Creates runtimes with the kernel data plane for the test bed's hosts. The runtimes run in this
  * JVM and enter the network namespace of their host.
  */
-final class HostRuntimes {
+public final class HostRuntimes {
 
   private HostRuntimes() {}
 
@@ -27,7 +27,7 @@ final class HostRuntimes {
    * Moves the current thread into a network namespace, so that the sockets it creates belong to
    * that namespace.
    */
-  static void enter(Path namespace) {
+  public static void enter(Path namespace) {
     NativeLibrary c = NativeLibrary.getInstance("c");
     int file = c.getFunction("open").invokeInt(new Object[] {namespace.toString(), 0});
     Function setns = c.getFunction("setns");

@@ -1,0 +1,369 @@
+package io.swarm4j.docker.internal.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.command.PullImageCmd;
+import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.model.ContainerNetwork;
+import com.github.dockerjava.core.DefaultDockerClientConfig;
+import com.github.dockerjava.core.DockerClientConfig;
+import com.github.dockerjava.core.DockerClientImpl;
+import com.github.dockerjava.core.RemoteApiVersion;
+import com.github.dockerjava.transport.DockerHttpClient;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import io.swarm4j.agent.internal.OperatingSystems;
+import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.model.UnavailableException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The HTTP clients for one container engine, which use an API version that both sides support. This
+ * class is thread-safe, and all calls to the engine block.
+ */
+public final class EngineConnection implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EngineConnection.class);
+
+  /**
+   * A dummy image name that is passed to the constructors of docker-java commands. The real name is
+   * set afterwards. The constructors parse the name to look up credentials, and would reject some
+   * valid names, such as {@code my--app}.
+   */
+  private static final String UNPARSED = "unused.invalid/unused";
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /**
+   * The mapper that serializes docker-java commands. It is cached because the library creates a new
+   * mapper on every call, and each new mapper introspects all types again.
+   */
+  private static final ObjectMapper COMMANDS = DockerClientConfig.getDefaultObjectMapper();
+
+  public static final Duration DEFAULT_ANSWER_LIMIT = Duration.ofSeconds(60);
+
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
+
+  private final EngineAddress address;
+  private final VersionNegotiation versions;
+  private final DockerHttpClient http;
+  private final DockerClient calls;
+  private final DockerClient streams;
+  private final DockerClient pulls;
+  private final Duration limit;
+
+  private EngineConnection(
+      EngineAddress address,
+      DefaultDockerClientConfig config,
+      VersionNegotiation versions,
+      DockerHttpClient plain,
+      Duration limit) {
+    this.address = address;
+    this.versions = versions;
+    this.http = versions.versioned(plain);
+    this.calls = DockerClientImpl.getInstance(config, http);
+    this.streams = DockerClientImpl.getInstance(config, versions.versioned(http(config, null)));
+    this.limit = limit;
+    // docker-java cannot cancel a request before its response begins. This long timeout eventually
+    // ends a pull request that has been abandoned.
+    this.pulls =
+        DockerClientImpl.getInstance(config, versions.versioned(http(config, pullLimit())));
+  }
+
+  /**
+   * Connects to an engine and checks that it answers.
+   *
+   * @param limit the timeout for a response
+   * @throws UnavailableException if no engine answers at the address, or the engine is too old
+   */
+  public static EngineConnection open(EngineAddress address, Duration limit) {
+    DefaultDockerClientConfig config = config(address);
+    DockerHttpClient http = http(config, limit);
+    try {
+      VersionNegotiation versions = new VersionNegotiation(address, http);
+      requireAnswer(versions, address);
+      return new EngineConnection(address, config, versions, http, limit);
+    } catch (RuntimeException failure) {
+      closeQuietly(http);
+      throw failure;
+    }
+  }
+
+  private static void requireAnswer(VersionNegotiation versions, EngineAddress address) {
+    try {
+      versions.ping();
+    } catch (UnavailableException tooOld) {
+      throw tooOld;
+    } catch (RuntimeException failure) {
+      String remedy =
+          Transports.isLocal(address) && OperatingSystems.isWindows()
+              ? "an engine has a Unix socket only on Linux and macOS, so use its tcp:// address on Windows"
+              : "start the engine, or correct its address";
+      throw new UnavailableException(
+          "no Docker Engine answers at "
+              + address
+              + " ("
+              + EngineFailures.text(failure)
+              + "); "
+              + remedy,
+          failure);
+    }
+  }
+
+  /**
+   * Configures docker-java from the address alone. The library's default configuration is not used,
+   * because it rejects some configuration files that the docker CLI accepts.
+   */
+  private static DefaultDockerClientConfig config(EngineAddress address) {
+    DefaultDockerClientConfig.Builder builder =
+        new DefaultDockerClientConfig.Builder()
+            .withDockerHost(address.uri().toString())
+            .withApiVersion(RemoteApiVersion.unknown())
+            .withDockerTlsVerify(address.certificates() != null);
+    if (address.certificates() != null) {
+      builder.withDockerCertPath(address.certificates().toString());
+    }
+    return builder.build();
+  }
+
+  private static DockerHttpClient http(DockerClientConfig config, @Nullable Duration limit) {
+    ZerodepDockerHttpClient.Builder builder =
+        new ZerodepDockerHttpClient.Builder()
+            .dockerHost(config.getDockerHost())
+            .sslConfig(config.getSSLConfig())
+            .connectionTimeout(CONNECT_LIMIT);
+    return (limit == null ? builder : builder.responseTimeout(limit)).build();
+  }
+
+  /**
+   * Checks that the engine answers.
+   *
+   * @throws RuntimeException if the engine does not answer
+   */
+  void ping() {
+    versions.ping();
+  }
+
+  /** Returns whether the engine is Podman, reached through its Docker-compatible socket. */
+  public boolean isPodman() {
+    return versions.isPodman();
+  }
+
+  /** Returns the timeout for a response from the engine. */
+  public Duration answerLimit() {
+    return limit;
+  }
+
+  /** Returns the time after which a pull request ends if the engine sends nothing. */
+  public Duration pullLimit() {
+    return limit.multipliedBy(10);
+  }
+
+  public EngineAddress address() {
+    return address;
+  }
+
+  /**
+   * Returns whether the engine supports at least the given API version. That version may be newer
+   * than the version that requests use.
+   */
+  public boolean supportsApi(int major, int minor) {
+    return versions.supportsApi(major, minor);
+  }
+
+  /** Returns the API version that is used in request paths, such as {@code v1.41}. */
+  public String version() {
+    return versions.version();
+  }
+
+  /**
+   * Sends a GET request, for endpoints or fields that docker-java does not support.
+   *
+   * @throws RuntimeException if the engine does not answer
+   */
+  public Answer get(String path, Map<String, String> headers) {
+    return ask(Request.builder().method(Request.Method.GET).putAllHeaders(headers), path);
+  }
+
+  /**
+   * Sends a GET request whose response is a finite sequence of JSON values. The result is empty if
+   * the engine refuses the request.
+   */
+  public List<JsonNode> getSequence(String path) {
+    try (Response response =
+        http.execute(Request.builder().method(Request.Method.GET).path(path).build())) {
+      return response.getStatusCode() == 200
+          ? JSON.readerFor(JsonNode.class).<JsonNode>readValues(response.getBody()).readAll()
+          : List.of();
+    } catch (IOException broken) {
+      throw new UncheckedIOException(broken);
+    }
+  }
+
+  /**
+   * Sends a POST request with a JSON body, for endpoints or fields that docker-java does not
+   * support.
+   */
+  public Answer post(String path, JsonNode body) {
+    return ask(
+        Request.builder()
+            .method(Request.Method.POST)
+            .putHeader("Content-Type", "application/json")
+            .bodyBytes(body.toString().getBytes(UTF_8)),
+        path);
+  }
+
+  /**
+   * Unpacks a tar archive into a folder of a container. The files keep the owners that the archive
+   * names, which Podman does not do for docker-java's request.
+   */
+  public void putArchive(String container, String folder, byte[] archive) {
+    Answer answer =
+        ask(
+            Request.builder()
+                .method(Request.Method.PUT)
+                .putHeader("Content-Type", "application/x-tar")
+                .bodyBytes(archive),
+            archivePath(container, folder) + "&copyUIDGID=false");
+    if (answer.status() != 200) {
+      throw new DockerException(answer.json().toString(), answer.status());
+    }
+  }
+
+  /** Returns whether a path of a container is a folder, or an empty result if it does not exist. */
+  public Optional<Boolean> isFolder(String container, String path) throws IOException {
+    // docker-java cannot send HEAD. Closing the response cancels the transfer of the content.
+    try (Response response =
+        http.execute(
+            Request.builder()
+                .method(Request.Method.GET)
+                .path(archivePath(container, path))
+                .build())) {
+      String stat = response.getHeader("X-Docker-Container-Path-Stat");
+      // The highest of the 32 bits of the mode marks a folder.
+      return stat == null || response.getStatusCode() != 200
+          ? Optional.empty()
+          : Optional.of(
+              JSON.readTree(
+                          Base64.getMimeDecoder().decode(stat.replace('-', '+').replace('_', '/')))
+                      .path("mode")
+                      .asInt()
+                  < 0);
+    }
+  }
+
+  private static String archivePath(String container, String path) {
+    return "/containers/" + container + "/archive?path=" + URLEncoder.encode(path, UTF_8);
+  }
+
+  private Answer ask(Request.Builder request, String path) {
+    try (Response response = http.execute(request.path(path).build())) {
+      return new Answer(response.getStatusCode(), JSON.readTree(response.getBody()));
+    } catch (IOException broken) {
+      throw new UncheckedIOException(broken);
+    }
+  }
+
+  /** The HTTP status and JSON body of a response from the engine. */
+  public record Answer(int status, JsonNode json) {}
+
+  /** Returns the client for short calls, which has a response timeout. */
+  public DockerClient calls() {
+    return calls;
+  }
+
+  /**
+   * Returns the client for long-lived streams such as events and logs, which has no response
+   * timeout.
+   */
+  public DockerClient streams() {
+    return streams;
+  }
+
+  /**
+   * Returns a command that pulls from the repository. The caller must add the tag and any
+   * credentials.
+   */
+  public PullImageCmd pull(String repository) {
+    return pulls.pullImageCmd(UNPARSED).withRepository(repository);
+  }
+
+  /**
+   * Returns a command that creates a container from the image. The caller must add all other
+   * settings.
+   */
+  public CreateContainerCmd create(String image) {
+    return calls.createContainerCmd(UNPARSED).withImage(image);
+  }
+
+  /**
+   * Creates a container that is connected to the given networks. The request is built here because
+   * docker-java cannot create a container on several networks.
+   *
+   * @param networks the container's endpoints by network name. Engines before API version 1.44
+   *     accept only one
+   * @return the id of the new container
+   * @throws DockerException if the engine rejects the request
+   */
+  public String create(CreateContainerCmd command, Map<String, ContainerNetwork> networks) {
+    ObjectNode body = COMMANDS.valueToTree(command);
+    body.putObject("NetworkingConfig").set("EndpointsConfig", COMMANDS.valueToTree(networks));
+    Request request =
+        Request.builder()
+            .method(Request.Method.POST)
+            .path("/containers/create?name=" + URLEncoder.encode(command.getName(), UTF_8))
+            .putHeader("Content-Type", "application/json")
+            .bodyBytes(body.toString().getBytes(UTF_8))
+            .build();
+    try (Response response = http.execute(request)) {
+      String answer = new String(response.getBody().readAllBytes(), UTF_8);
+      return switch (response.getStatusCode()) {
+        case 200, 201 -> JSON.readValue(answer, ObjectNode.class).required("Id").asText();
+        case 409 -> throw new ConflictException(answer);
+        default -> throw new DockerException(answer, response.getStatusCode());
+      };
+    } catch (IOException broken) {
+      throw new UncheckedIOException(broken);
+    }
+  }
+
+  @Override
+  public void close() {
+    closeQuietly(calls);
+    closeQuietly(streams);
+    closeQuietly(pulls);
+  }
+
+  private static void closeQuietly(AutoCloseable resource) {
+    try {
+      resource.close();
+    } catch (Exception failure) {
+      LOG.debug("a connection to the container engine could not be closed cleanly", failure);
+    }
+  }
+
+  /** Closes a stream, and ignores the error if the stream has already ended. */
+  static void endStream(java.io.Closeable stream) {
+    try {
+      stream.close();
+    } catch (IOException ended) {
+      LOG.trace("a stream from the container engine was already closed", ended);
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package io.swarm4j.docker.internal.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.swarm4j.agent.internal.OperatingSystems;
+import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.UnavailableException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the container engine of a developer's or CI machine. It reads the settings that
+ * Testcontainers and the docker CLI read, and then tries the usual sockets.
+ *
+ * @param properties the system properties
+ * @param environment the environment variables
+ */
+public record EngineDiscovery(Properties properties, Map<String, String> environment) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  public static EngineDiscovery ofProcess() {
+    return new EngineDiscovery(System.getProperties(), System.getenv());
+  }
+
+  /**
+   * Returns the address of the engine, without connecting to it.
+   *
+   * @throws UnavailableException if no setting names an engine and none of the sockets exists, or
+   *     if a setting is unusable
+   */
+  public EngineAddress find() {
+    Properties user = testcontainersSettings();
+    String host =
+        Stream.of(
+                properties.getProperty("DOCKER_HOST"),
+                environment.get("TESTCONTAINERS_TC_HOST"),
+                user.getProperty("tc.host"),
+                environment.get("DOCKER_HOST"),
+                user.getProperty("docker.host"))
+            .filter(value -> value != null && !value.isBlank())
+            .findFirst()
+            .orElse(null);
+    if (host == null) {
+      return currentContext().orElseGet(this::firstSocket);
+    }
+    String verify = setting("DOCKER_TLS_VERIFY", user.getProperty("docker.tls.verify", ""));
+    String folder =
+        setting("DOCKER_CERT_PATH", user.getProperty("docker.cert.path", cliFolder().toString()));
+    return address(host, verify.matches("|0|false") ? null : Path.of(folder));
+  }
+
+  private String setting(String name, String otherwise) {
+    return properties.getProperty(name, environment.getOrDefault(name, otherwise));
+  }
+
+  private static EngineAddress address(String host, @Nullable Path certificates) {
+    try {
+      URI uri = URI.create(host.strip().replaceFirst("^https?:", "tcp:"));
+      return new EngineAddress(uri, "tcp".equals(uri.getScheme()) ? certificates : null);
+    } catch (IllegalArgumentException | InvalidSpecException unusable) {
+      throw new UnavailableException(
+          "the address "
+              + host
+              + " of the container engine is not supported; set DOCKER_HOST to"
+              + " unix:///path/of/socket, tcp://host:port or npipe:////./pipe/name",
+          unusable);
+    }
+  }
+
+  private Path home() {
+    return Path.of(properties.getProperty("user.home", ""));
+  }
+
+  private Path cliFolder() {
+    return Path.of(setting("DOCKER_CONFIG", home().resolve(".docker").toString()));
+  }
+
+  private Properties testcontainersSettings() {
+    Properties settings = new Properties();
+    Path file = home().resolve(".testcontainers.properties");
+    try (InputStream in = Files.newInputStream(file)) {
+      settings.load(in);
+    } catch (IOException absent) {
+      // The file is optional.
+    }
+    return settings;
+  }
+
+  /** Returns the engine that {@code docker context use} has selected, as Colima does. */
+  private Optional<EngineAddress> currentContext() {
+    try {
+      String name = setting("DOCKER_CONTEXT", "");
+      if (name.isEmpty()) {
+        name =
+            JSON.readTree(cliFolder().resolve("config.json").toFile())
+                .path("currentContext")
+                .asText();
+      }
+      String id =
+          HexFormat.of()
+              .formatHex(MessageDigest.getInstance("SHA-256").digest(name.getBytes(UTF_8)));
+      Path contexts = cliFolder().resolve("contexts");
+      JsonNode meta = JSON.readTree(contexts.resolve("meta/" + id + "/meta.json").toFile());
+      Path certificates = contexts.resolve("tls/" + id + "/docker");
+      return Optional.of(
+          address(
+              meta.at("/Endpoints/docker/Host").asText(),
+              Files.isDirectory(certificates) ? certificates : null));
+    } catch (IOException | NoSuchAlgorithmException noContext) {
+      return Optional.empty();
+    }
+  }
+
+  private EngineAddress firstSocket() {
+    if (OperatingSystems.isWindows()) {
+      return EngineAddress.of("npipe:////./pipe/docker_engine");
+    }
+    List<Path> sockets = new ArrayList<>(List.of(Path.of("/var/run/docker.sock")));
+    String runtime = environment.get("XDG_RUNTIME_DIR");
+    if (runtime != null) {
+      sockets.add(Path.of(runtime, "docker.sock"));
+      sockets.add(Path.of(runtime, "podman/podman.sock"));
+    }
+    sockets.add(home().resolve(".docker/run/docker.sock"));
+    sockets.add(home().resolve(".docker/desktop/docker.sock"));
+    return sockets.stream()
+        .filter(Files::exists)
+        .findFirst()
+        .map(socket -> EngineAddress.of("unix://" + socket.toUri().getRawPath()))
+        .orElseThrow(
+            () ->
+                new UnavailableException(
+                    "no container engine was found at "
+                        + sockets
+                        + "; start Docker or Podman, or set DOCKER_HOST"));
+  }
+}

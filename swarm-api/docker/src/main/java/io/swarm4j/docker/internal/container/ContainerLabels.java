@@ -1,0 +1,110 @@
+package io.swarm4j.docker.internal.container;
+
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.TaskId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Builds and reads the labels of task containers. The runtime uses the {@code io.swarm4j.*} labels
+ * to find its containers after a restart. Other tools use Docker's {@code com.docker.swarm.*}
+ * labels to identify a container's service and task.
+ */
+public final class ContainerLabels {
+  public static final String OWNER = "io.swarm4j.owner";
+  private static final String SCOPE = "io.swarm4j.scope";
+  public static final String SCOPE_ID = "io.swarm4j.scope.id";
+  public static final String TASK = "io.swarm4j.task";
+
+  /**
+   * The label that lists the versions of the container's secrets and configs, such as {@code
+   * secret:key@1,config:settings@2}.
+   */
+  private static final String PAYLOADS = "io.swarm4j.payloads";
+
+  private static final Pattern PAYLOAD = Pattern.compile("(secret|config):([^,]+)@(\\d{1,9})");
+  private static final String DOCKER_PREFIX = "com.docker.swarm.";
+
+  private ContainerLabels() {}
+
+  /** Returns the labels that select all containers of the given owner. */
+  public static Map<String, String> of(String owner) {
+    return Map.of(OWNER, owner);
+  }
+
+  /**
+   * Returns the labels for a task's container. They include the labels from the task's spec, which
+   * cannot override the labels that the swarm sets.
+   */
+  public static Map<String, String> of(String owner, TaskContext context) {
+    Map<String, String> labels = new LinkedHashMap<>(context.service().task().container().labels());
+    labels.put(OWNER, owner);
+    labels.put(TASK, context.task().id().toString());
+    labels.putAll(ofScope(context));
+    if (!context.files().isEmpty()) {
+      labels.put(PAYLOADS, text(TaskFile.versions(context.files())));
+    }
+    labels.put(DOCKER_PREFIX + "task", "");
+    labels.put(DOCKER_PREFIX + "task.id", context.task().id().toString());
+    labels.put(DOCKER_PREFIX + "task.name", ContainerNames.of(context));
+    labels.put(DOCKER_PREFIX + "service.id", context.task().serviceId().toString());
+    labels.put(DOCKER_PREFIX + "service.name", context.service().name());
+    if (context.task().nodeId() != null) {
+      labels.put(DOCKER_PREFIX + "node.id", context.task().nodeId().toString());
+    }
+    return labels;
+  }
+
+  /**
+   * Returns the labels that record the task's scope on its containers and volumes. The map is empty
+   * for the default scope.
+   */
+  static Map<String, String> ofScope(TaskContext context) {
+    return context.scope() == null
+        ? Map.of()
+        : Map.of(SCOPE, context.task().scope(), SCOPE_ID, context.scope().toString());
+  }
+
+  private static String text(List<PayloadVersion> payloads) {
+    return payloads.stream()
+        .map(each -> (each.secret() ? "secret:" : "config:") + each.name() + "@" + each.version())
+        .collect(Collectors.joining(","));
+  }
+
+  /**
+   * Returns the versions of the secrets and configs with which a container was created, as recorded
+   * in its labels.
+   */
+  public static List<PayloadVersion> payloads(Map<String, String> labels) {
+    return PAYLOAD
+        .matcher(labels.getOrDefault(PAYLOADS, ""))
+        .results()
+        .map(
+            each ->
+                new PayloadVersion(
+                    each.group(1).equals("secret"), each.group(2), Integer.parseInt(each.group(3))))
+        .toList();
+  }
+
+  /**
+   * Returns the task id from a container's labels. The result is empty if the container does not
+   * belong to {@code owner} or has no valid task label.
+   */
+  public static Optional<TaskId> task(String owner, Map<String, String> labels) {
+    if (!owner.equals(labels.get(OWNER))) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(TaskId.parse(labels.getOrDefault(TASK, "")));
+    } catch (InvalidSpecException unreadable) {
+      return Optional.empty();
+    }
+  }
+}

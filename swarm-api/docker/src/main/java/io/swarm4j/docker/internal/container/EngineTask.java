@@ -1,0 +1,234 @@
+package io.swarm4j.docker.internal.container;
+
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.model.DockerObject;
+import io.swarm4j.agent.ExecSpec;
+import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.agent.Interaction;
+import io.swarm4j.agent.LogOptions;
+import io.swarm4j.agent.LogSink;
+import io.swarm4j.agent.ProcessTable;
+import io.swarm4j.agent.SteppedContainer;
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.LastUsage;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.model.HealthCheck;
+import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.time.internal.Callbacks;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A task that runs as a container on an engine. This class has the parts of a container's life that
+ * are the same on a server and in a test: it moves the blocking steps to worker threads, and
+ * provides probes, logs, commands and usage. A subclass decides how the container is created, how
+ * it is reached and how its exit is detected.
+ *
+ * <p>{@link SteppedContainer} orders the lifecycle steps on the runtime's loop. The steps run on
+ * several threads, so shared fields must be volatile or atomic.
+ */
+public abstract class EngineTask extends SteppedContainer {
+  /** The exit code of a container that was killed. */
+  protected static final int KILLED = 137;
+
+  /** The number of bytes of a probe's output that are kept, as in Docker. */
+  private static final int MAX_OUTPUT = 4096;
+
+  protected final ContainerTools tools;
+  protected final String name;
+  protected final LastUsage lastUsage = new LastUsage();
+
+  /** The container's image, or null before the preparation and for an adopted container. */
+  protected volatile @Nullable InspectImageResponse image;
+
+  private final CompletableFuture<Boolean> hasLog = new CompletableFuture<>();
+
+  /** A step that may block. */
+  protected interface Step {
+    void run() throws Exception;
+  }
+
+  protected EngineTask(TaskId task, String name, ContainerTools tools) {
+    super(task, name, tools.loop());
+    this.tools = tools;
+    this.name = name;
+    Callbacks.whenComplete(exit(), (exit, failure) -> hasLog.complete(false));
+  }
+
+  /** Returns the container's id on the engine. The container must have been created. */
+  protected abstract String containerId();
+
+  /** Obtains the image and prepares the container, on a worker thread. */
+  protected abstract void prepareNow() throws Exception;
+
+  /** Starts the container, on a worker thread. */
+  protected abstract ContainerStatus startNow() throws Exception;
+
+  /** Returns a reading of the task's log that has not been started yet. */
+  protected abstract ContainerLogReading newLogReading(LogOptions options, LogSink sink);
+
+  /** Returns the meter of the container, or null if the container is not running. */
+  protected abstract @Nullable ContainerMeter meter();
+
+  @Override
+  protected final CompletionStage<Void> doPrepare() {
+    return onWorker(this::prepareNow);
+  }
+
+  @Override
+  protected final CompletionStage<ContainerStatus> doStart() {
+    return tools.work().call(this::startNow);
+  }
+
+  protected final CompletionStage<Void> onWorker(Step step) {
+    return tools
+        .work()
+        .<Void>call(
+            () -> {
+              step.run();
+              return null;
+            });
+  }
+
+  protected final <T extends @Nullable Object> CompletionStage<T> whileRunning(Callable<T> call) {
+    return isRunning() ? tools.work().call(call) : CompletableFuture.failedFuture(notRunning());
+  }
+
+  protected final TaskFailure notRunning() {
+    return EngineFailures.startFailed("task " + name + " is not running");
+  }
+
+  /** Converts the engine's error from starting the container into a task failure. */
+  protected final TaskFailure startFailed(RuntimeException failure) {
+    return new ContainerExits(tools).startFailed(failure, image);
+  }
+
+  protected final Exit exitOf(InspectContainerResponse exited) {
+    return new ContainerExits(tools).of(exited, image);
+  }
+
+  /**
+   * Returns the stop signal of an inspected container or image, or SIGTERM if it has none. The
+   * value is read from the raw JSON, because docker-java has no field for it and preserves unknown
+   * fields only at the top level of a response.
+   */
+  protected static String stopSignal(DockerObject inspected) {
+    return inspected.getRawValues().get("Config") instanceof Map<?, ?> config
+            && config.get("StopSignal") instanceof String signal
+            && !signal.isEmpty()
+        ? signal
+        : "SIGTERM";
+  }
+
+  @Override
+  public Optional<HealthCheck> imageHealth() {
+    InspectImageResponse found = image;
+    return found == null || found.getConfig() == null
+        ? Optional.empty()
+        : DockerHealthChecks.ofImage(found.getConfig().getHealthcheck());
+  }
+
+  @Override
+  public CompletionStage<ProbeResult> probe(Probe probe, Duration timeout) {
+    if (!isRunning()) {
+      return CompletableFuture.completedFuture(
+          new ProbeResult(false, -1, "the task is not running"));
+    }
+    return tools
+        .work()
+        .callWithin(timeout, () -> runProbe(probe, timeout), () -> ProbeResult.late(timeout))
+        .exceptionally(failure -> new ProbeResult(false, 1, EngineFailures.text(failure)));
+  }
+
+  /**
+   * Runs a command probe on a worker thread. A subclass adds the kinds of probes that depend on its
+   * network.
+   */
+  protected ProbeResult runProbe(Probe probe, Duration timeout) throws Exception {
+    if (probe instanceof Probe.Exec exec) {
+      return runCommand(exec.command());
+    } else if (probe instanceof Probe.Shell shell) {
+      return runCommand(List.of("/bin/sh", "-c", shell.line()));
+    } else if (probe instanceof Probe.Callback callback) {
+      String text =
+          "no health callback is registered under the name "
+              + callback.name()
+              + "; register it with DockerRuntime.Builder.callback";
+      return new ProbeResult(false, 1, text);
+    } else if (probe instanceof Probe.Http || probe instanceof Probe.Tcp) {
+      throw unreachable();
+    }
+    return new ProbeResult(true, 0, "");
+  }
+
+  protected static TaskFailure unreachable() {
+    return EngineFailures.startFailed(
+        "the container has no IP address that is reachable from this node");
+  }
+
+  private ProbeResult runCommand(List<String> words) throws Exception {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, output);
+    ExecSpec spec = ExecSpec.builder().command(words).build();
+    EngineCommand command =
+        EngineCommand.start(tools.engine(), tools.work(), containerId(), spec, streams);
+    try (command) {
+      int code = command.exit().toCompletableFuture().get();
+      int length = Math.min(output.size(), MAX_OUTPUT);
+      return new ProbeResult(
+          code == 0, code, new String(output.toByteArray(), 0, length, StandardCharsets.UTF_8));
+    }
+  }
+
+  /** Lets the log readers begin. The log can be followed only after the container has started. */
+  protected final void openLog() {
+    hasLog.complete(true);
+  }
+
+  @Override
+  public AutoCloseable logs(LogOptions options, LogSink sink) {
+    LateReading reading = new LateReading();
+    Callbacks.thenAccept(
+        hasLog,
+        started -> {
+          if (started) {
+            reading.begin(newLogReading(options, sink));
+          } else {
+            sink.end();
+          }
+        });
+    return reading;
+  }
+
+  @Override
+  public Interaction exec(ExecSpec command, ExecStreams streams) {
+    return isRunning()
+        ? EngineCommand.start(tools.engine(), tools.work(), containerId(), command, streams)
+        : Interaction.failed(notRunning());
+  }
+
+  @Override
+  public CompletionStage<ProcessTable> processes(List<String> options) {
+    return whileRunning(() -> tools.onEngine().processes(containerId(), options));
+  }
+
+  @Override
+  public CompletionStage<Usage> usage() {
+    ContainerMeter meter = meter();
+    return meter == null
+        ? CompletableFuture.completedFuture(lastUsage.ofEnded())
+        : tools.work().call(() -> lastUsage.note(meter.read(tools.engine())));
+  }
+}

@@ -1,0 +1,160 @@
+package io.swarm4j.docker.internal.image;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+
+/**
+ * Packs the folder of an image build into a tar archive, without what {@code .dockerignore} names.
+ */
+public final class BuildContext {
+  /** The name of the Dockerfile in the archive. The real file may lie outside of the folder. */
+  static final String DOCKERFILE = ".swarm4j.dockerfile";
+
+  private static final String IGNORE_FILE = ".dockerignore";
+  private static final Pattern WILDCARD =
+      Pattern.compile("\\*\\*/?|[*?]|\\[[^]]+]|\\\\?.", Pattern.DOTALL);
+
+  private final Path folder;
+  private final List<Rule> rules = new ArrayList<>();
+
+  /** A line of {@code .dockerignore}, which also applies to the content of a matching folder. */
+  private record Rule(Pattern paths, boolean excludes) {}
+
+  /**
+   * Reads the rules for a build.
+   *
+   * @param dockerfile the path of the Dockerfile, whose own ignore file takes precedence
+   */
+  BuildContext(Path folder, Path dockerfile) throws IOException {
+    this.folder = folder.toRealPath();
+    Path own = Path.of(dockerfile + IGNORE_FILE);
+    Path file = Files.exists(own) ? own : folder.resolve(IGNORE_FILE);
+    String text = Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
+    for (String line : text.replaceFirst("^\uFEFF", "").lines().toList()) {
+      if (!line.isBlank() && !line.startsWith("#")) {
+        rules.add(rule(line.strip()));
+      }
+    }
+  }
+
+  private static Rule rule(String line) {
+    String path = line.replaceFirst("^!?\\s*(\\.?/)*", "").replaceFirst("/+$", "");
+    String regex =
+        WILDCARD.matcher(path).replaceAll(part -> Matcher.quoteReplacement(regex(part.group())));
+    return new Rule(Pattern.compile(regex + "(/.*)?"), !line.startsWith("!"));
+  }
+
+  private static String regex(String part) {
+    return switch (part) {
+      case "**/" -> "(.*/)?";
+      case "**" -> ".*";
+      case "*" -> "[^/]*";
+      case "?" -> "[^/]";
+      default ->
+          part.startsWith("[") && part.length() > 1
+              ? part
+              : Pattern.quote(part.replaceFirst("^\\\\(?=.)", ""));
+    };
+  }
+
+  private boolean isExcluded(String path) {
+    boolean excluded = false;
+    for (Rule rule : rules) {
+      excluded = rule.paths().matcher(path).matches() ? rule.excludes() : excluded;
+    }
+    return excluded;
+  }
+
+  /** Writes the archive, with the given text as the file {@link #DOCKERFILE}. */
+  void write(String dockerfile, OutputStream out) throws IOException {
+    try (TarArchiveOutputStream tar = newArchive(out)) {
+      addChildren(folder, "", tar);
+      // The engine deletes an ignored Dockerfile from the context, so COPY does not see the copy.
+      add(tar, new TarArchiveEntry(DOCKERFILE), dockerfile.getBytes(UTF_8));
+      add(tar, new TarArchiveEntry(IGNORE_FILE), (DOCKERFILE + "\n" + IGNORE_FILE).getBytes(UTF_8));
+    }
+  }
+
+  public static TarArchiveOutputStream newArchive(OutputStream out) {
+    TarArchiveOutputStream tar = new TarArchiveOutputStream(out, UTF_8.name());
+    tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+    tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
+    return tar;
+  }
+
+  public static void add(TarArchiveOutputStream tar, TarArchiveEntry entry, byte[] content)
+      throws IOException {
+    entry.setSize(content.length);
+    tar.putArchiveEntry(entry);
+    tar.write(content);
+    tar.closeArchiveEntry();
+  }
+
+  private void addChildren(Path parent, String prefix, TarArchiveOutputStream tar)
+      throws IOException {
+    List<Path> children;
+    try (Stream<Path> listed = Files.list(parent)) {
+      children = listed.sorted().toList();
+    }
+    for (Path child : children) {
+      String path = prefix + child.getFileName();
+      boolean included = !isExcluded(path) && !path.equals(IGNORE_FILE);
+      if (included) {
+        addEntry(child, path, tar);
+      }
+      // An exception such as !target/app.jar can include a file of an excluded folder.
+      if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)
+          && (included || (Files.isReadable(child) && !rules.stream().allMatch(Rule::excludes)))) {
+        addChildren(child, path + "/", tar);
+      }
+    }
+  }
+
+  private static void addEntry(Path file, String path, TarArchiveOutputStream tar)
+      throws IOException {
+    BasicFileAttributes kind =
+        Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    if (kind.isOther()) {
+      return;
+    }
+    TarArchiveEntry entry;
+    if (kind.isSymbolicLink()) {
+      entry = new TarArchiveEntry(path, TarConstants.LF_SYMLINK);
+      entry.setLinkName(Files.readSymbolicLink(file).toString());
+    } else {
+      entry = new TarArchiveEntry(kind.isDirectory() ? path + "/" : path);
+      entry.setMode(mode(file));
+      entry.setSize(kind.isDirectory() ? 0 : kind.size());
+    }
+    entry.setModTime(kind.lastModifiedTime());
+    tar.putArchiveEntry(entry);
+    if (kind.isRegularFile()) {
+      Files.copy(file, tar);
+    }
+    tar.closeArchiveEntry();
+  }
+
+  private static int mode(Path file) throws IOException {
+    try {
+      String letters = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+      return Integer.parseInt(letters.replaceAll("[rwx]", "1").replace('-', '0'), 2);
+    } catch (UnsupportedOperationException windows) {
+      return 0755; // The docker CLI for Windows also makes every file executable.
+    }
+  }
+}

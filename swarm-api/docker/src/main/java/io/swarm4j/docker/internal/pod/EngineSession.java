@@ -1,0 +1,273 @@
+package io.swarm4j.docker.internal.pod;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.ContainerNetwork;
+import com.github.dockerjava.api.model.Volume;
+import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.internal.EngineLabels;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkSpec;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the containers, networks and volumes that one swarm has on a shared engine. They have the
+ * session's id in a label, and networks and volumes also in their names, so sessions do not meet.
+ *
+ * <p>The first container of a session is its <em>anchor</em>, a helper that exits when the JVM's
+ * connection ends. A new session removes everything whose anchor has exited. That works for the
+ * leftovers of any machine, and needs no access to the engine from a container.
+ *
+ * <p>This class is thread-safe, and its methods block.
+ */
+final class EngineSession implements AutoCloseable {
+  static final String LABEL = "io.swarm4j.session";
+
+  /** The folder of the anchor whose files can be mounted into other containers. */
+  static final String FILES = "/files";
+
+  private static final Logger LOG = LoggerFactory.getLogger(EngineSession.class);
+  private static final String ANCHOR = "io.swarm4j.session.anchor";
+
+  /** How long an anchor that has not started yet counts as alive. */
+  private static final Duration MAX_START = Duration.ofMinutes(5);
+
+  private final ContainerTools tools;
+  private final EngineConnection engine;
+  private final String id;
+  private final String helperImage;
+  private final String anchorId;
+  private final CompletableFuture<HelperContainer> anchor;
+  private final AtomicInteger helpers = new AtomicInteger();
+  private final Map<String, String> networks = new ConcurrentHashMap<>();
+
+  /**
+   * Creates the anchor, starts it in the background, and removes the leftovers of dead sessions.
+   */
+  EngineSession(ContainerTools tools, String id, String helperImage) {
+    this.tools = tools;
+    this.engine = tools.engine();
+    this.id = id;
+    this.helperImage = helperImage;
+    this.anchorId =
+        engine.create(
+            helper("anchor")
+                .withLabels(Map.of(LABEL, id, ANCHOR, ""))
+                .withVolumes(new Volume(FILES)),
+            Map.of());
+    this.anchor = tools.work().call(() -> HelperContainer.start(tools, anchorId));
+    removeDeadSessions();
+  }
+
+  /** Waits until the anchor runs, which shows that the helper image works. */
+  void awaitAnchor() throws InterruptedException, ExecutionException {
+    anchor.get();
+  }
+
+  String anchorId() {
+    return anchorId;
+  }
+
+  /** Returns the path on the engine's host of the anchor's folder {@link #FILES}. */
+  String filesOnHost() {
+    return Objects.requireNonNull(tools.onEngine().inspect(anchorId).getMounts()).stream()
+        .filter(mount -> FILES.equals(String.valueOf(mount.getDestination())))
+        .map(InspectContainerResponse.Mount::getSource)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  Map<String, String> labels() {
+    return Map.of(LABEL, id);
+  }
+
+  /** Returns the name that a network, volume or helper has on the engine. */
+  String name(String inSwarm) {
+    return "swarm4j-" + id + "-" + inSwarm.replaceAll("[^\\w.-]", "_");
+  }
+
+  /** Returns the command that creates a helper container of this session. */
+  CreateContainerCmd helper(String purpose) {
+    return HelperContainer.command(engine, helperImage)
+        .withName(name("helper" + helpers.incrementAndGet() + "-" + purpose))
+        .withLabels(labels());
+  }
+
+  /**
+   * Creates and starts a helper. A helper that cannot be started is removed.
+   *
+   * @param endpoints the helper's places by the name of the engine's network
+   */
+  HelperContainer start(CreateContainerCmd helper, Map<String, ContainerNetwork> endpoints)
+      throws IOException {
+    endpoints.keySet().stream()
+        .findFirst()
+        .ifPresent(Objects.requireNonNull(helper.getHostConfig())::withNetworkMode);
+    String created = tools.onEngine().create(helper, endpoints);
+    try {
+      return HelperContainer.start(tools, created).locate();
+    } catch (IOException | RuntimeException failure) {
+      remove(created);
+      throw failure;
+    }
+  }
+
+  /** Returns the name of the engine's network that stands for a network of the swarm. */
+  String network(Network network) {
+    // A tenant's labels are ignored, because they could name any network of the engine.
+    EngineLabels settings =
+        EngineLabels.in(network.scope().isEmpty() ? network.spec().labels() : Map.of());
+    String external = settings.get("external");
+    return external.isEmpty()
+        ? networks.computeIfAbsent(
+            name(network.name() + "-" + network.id().toString().substring(0, 6)),
+            name -> createNetwork(name, network.spec(), settings))
+        : external;
+  }
+
+  /** Returns the name of the engine's network for the tasks of a scope that have no network. */
+  String defaultNetwork(String scope) {
+    return networks.computeIfAbsent(
+        name(scope + "-unattached"),
+        name -> createNetwork(name, NetworkSpec.overlay("default"), new EngineLabels(Map.of())));
+  }
+
+  private String createNetwork(String name, NetworkSpec spec, EngineLabels settings) {
+    ObjectNode request = JsonNodeFactory.instance.objectNode();
+    request.put("Name", name).put("Internal", spec.internal()).put("EnableIPv6", false);
+    labels().forEach(request.putObject("Labels")::put);
+    if (!settings.get("subnet").isEmpty()) {
+      ObjectNode pool = request.putObject("IPAM").putArray("Config").addObject();
+      Map.of("subnet", "Subnet", "gateway", "Gateway", "ip_range", "IPRange")
+          .forEach((key, field) -> pool.put(field, settings.values().get(key)));
+    }
+    EngineConnection.Answer answer = engine.post("/networks/create", request);
+    if (answer.status() >= 300) {
+      throw EngineFailures.startFailed(
+          "network "
+              + spec.name()
+              + " cannot be created ("
+              + answer.json().path("message").asText()
+              + "); remove unused networks from the engine, or change the network's subnet");
+    }
+    return name;
+  }
+
+  /** Removes a container, and returns false if the engine refuses. */
+  boolean remove(String container) {
+    return attempt(() -> tools.onEngine().remove(container));
+  }
+
+  private static boolean attempt(Runnable removal) {
+    try {
+      removal.run();
+    } catch (RuntimeException failure) {
+      LOG.debug("an object could not be removed from the container engine", failure);
+      return EngineFailures.isNotFound(failure);
+    }
+    return true;
+  }
+
+  private void removeDeadSessions() {
+    // The objects are listed before the anchors, because a session creates its anchor first.
+    Set<String> sessions = new TreeSet<>();
+    for (String kind : List.of("/networks?", "/volumes?", "/containers/json?all=1&")) {
+      list(kind, LABEL).forEach(each -> sessions.add(each.path("Labels").path(LABEL).asText()));
+    }
+    sessions.remove(id);
+    if (sessions.isEmpty()) {
+      return;
+    }
+    List<JsonNode> anchors = list("/containers/json?all=1&", ANCHOR);
+    long now = anchors.stream().mapToLong(each -> each.path("Created").asLong()).max().orElse(0);
+    for (JsonNode each : anchors) {
+      String state = each.path("State").asText();
+      boolean young = now - each.path("Created").asLong() < MAX_START.toSeconds();
+      if (state.matches("running|paused") || (young && !state.matches("exited|dead|stopped"))) {
+        sessions.remove(each.path("Labels").path(LABEL).asText());
+      }
+    }
+    for (String dead : sessions) {
+      LOG.info("the containers that the ended test run {} has left are removed", dead);
+      removeSession(dead);
+    }
+  }
+
+  private List<JsonNode> list(String path, String label) {
+    String filter = URLEncoder.encode("{\"label\":[\"" + label + "\"]}", UTF_8);
+    JsonNode answer = engine.get(path + "filters=" + filter, Map.of()).json();
+    List<JsonNode> entries = new ArrayList<>();
+    (answer.isArray() ? answer : answer.path("Volumes")).forEach(entries::add);
+    return entries;
+  }
+
+  /** Removes all objects of a session, and returns whether that has succeeded. */
+  private boolean removeSession(String session) {
+    String label = LABEL + "=" + session;
+    boolean complete = false;
+    // Podman removes a helper only after the containers in its namespace, hence the second round.
+    for (int round = 0; round < 2 && !complete; round++) {
+      complete = removeAll("/containers/json?all=1&", label, "Id", this::removeContainer);
+    }
+    complete &=
+        removeAll(
+            "/networks?", label, "Name", name -> engine.calls().removeNetworkCmd(name).exec());
+    return removeAll(
+            "/volumes?", label, "Name", name -> engine.calls().removeVolumeCmd(name).exec())
+        && complete;
+  }
+
+  /** Kills the container first, because Podman would wait for its grace period. */
+  private void removeContainer(String container) {
+    if (engine.isPodman()) {
+      attempt(() -> tools.onEngine().kill(container, "SIGKILL"));
+    }
+    tools.onEngine().remove(container);
+  }
+
+  private boolean removeAll(String path, String label, String key, Consumer<String> removal) {
+    List<CompletableFuture<Boolean>> removals =
+        list(path, label).stream()
+            .map(
+                each ->
+                    tools.work().call(() -> attempt(() -> removal.accept(each.path(key).asText()))))
+            .toList();
+    return removals.stream().map(CompletableFuture::join).reduce(true, Boolean::logicalAnd);
+  }
+
+  @Override
+  public void close() {
+    HelperContainer started = anchor.exceptionally(failed -> null).join();
+    try {
+      if (!removeSession(id)) {
+        LOG.warn("some containers, networks or volumes remain; the next run removes them");
+      }
+    } finally {
+      if (started != null) {
+        started.disconnect();
+      }
+    }
+  }
+}

@@ -1,0 +1,393 @@
+package io.swarm4j.docker.internal.pod;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.model.ContainerNetwork;
+import com.github.dockerjava.api.model.HostConfig;
+import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.client.HijackedStream;
+import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.DockerHealthChecks;
+import io.swarm4j.docker.internal.container.NamedLogConfig;
+import io.swarm4j.docker.internal.pod.HelperChannel.Frame;
+import io.swarm4j.docker.internal.pod.HelperChannel.Type;
+import io.swarm4j.internal.PacketFaults;
+import io.swarm4j.internal.PacketFaults.Connection;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.TaskSpec.LogDriver;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A running helper container, which opens sockets and diverts packets in its network namespace on
+ * behalf of this JVM. All of that traffic passes through the engine's API, so the JVM needs no
+ * route to the container. The helper exits when the connection ends, even if the JVM was killed.
+ *
+ * <p>This class is thread-safe. It owns a thread for each direction of its {@link HelperChannel},
+ * and two threads for each {@link Tunnel}.
+ */
+final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HelperContainer.class);
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(20);
+  private static final int DRAIN_POLLS = 20;
+  private static final long DRAIN_POLL_MILLIS = 25;
+
+  private final ContainerTools tools;
+  private final String id;
+  private final HelperChannel channel;
+  private final AtomicInteger lastChannel = new AtomicInteger(-1);
+  private final Map<Integer, CompletableFuture<String>> requests = new ConcurrentHashMap<>();
+  private final Map<Integer, Consumer<Frame>> receivers = new ConcurrentHashMap<>();
+  private final Map<Integer, Tunnel> tunnels = new ConcurrentHashMap<>();
+  private final Map<Integer, Acceptor> acceptors = new ConcurrentHashMap<>();
+  private final CompletableFuture<String> ended = new CompletableFuture<>();
+  private volatile Map<String, Ip> addresses = Map.of();
+  private volatile Consumer<byte[]> packets = packet -> {};
+
+  /** Decides where the connections go that the helper accepts on a port. */
+  interface Acceptor {
+    /** Returns the address that this JVM must connect to. This method may block. */
+    InetSocketAddress destination(Ip caller) throws IOException;
+  }
+
+  private HelperContainer(ContainerTools tools, String id, HelperChannel channel) {
+    this.tools = tools;
+    this.id = id;
+    this.channel = channel;
+  }
+
+  /** Returns the command that creates a helper, to which the caller adds the network settings. */
+  static CreateContainerCmd command(EngineConnection engine, String image) {
+    return engine
+        .create(image)
+        .withEntrypoint("python3", "-I", "-S", "-c", program())
+        .withUser("0")
+        .withStopSignal("SIGKILL")
+        .withStdinOpen(true)
+        .withStdInOnce(true)
+        .withAttachStdin(true)
+        .withHealthcheck(DockerHealthChecks.none())
+        .withHostConfig(
+            HostConfig.newHostConfig()
+                .withNetworkMode("none")
+                // The output is the traffic of the containers, which must not be stored.
+                .withLogConfig(new NamedLogConfig(new LogDriver("none", Map.of()))));
+  }
+
+  private static String program() {
+    try (InputStream in = HelperContainer.class.getResourceAsStream("helper.py")) {
+      return new String(Objects.requireNonNull(in, "helper.py").readAllBytes(), UTF_8);
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+  }
+
+  /** Starts a container that {@link #command} has created, and blocks until its program runs. */
+  static HelperContainer start(ContainerTools tools, String id) throws IOException {
+    EngineConnection engine = tools.engine();
+    String path = "/" + engine.version() + "/containers/" + id + "/attach";
+    HijackedStream stream =
+        HijackedStream.open(engine.address(), path + "?stream=1&stdin=1&stdout=1&stderr=1", "");
+    HelperContainer helper = new HelperContainer(tools, id, new HelperChannel(stream));
+    CompletableFuture<String> greeting = helper.expect(0);
+    try {
+      tools.work().execute(helper.channel::write);
+      tools.work().execute(helper::read);
+      tools.onEngine().start(id);
+      helper.await(greeting);
+      helper.keepAlive();
+      return helper;
+    } catch (IOException | RuntimeException failure) {
+      helper.channel.close();
+      throw failure;
+    }
+  }
+
+  /** Looks up the addresses that the engine has assigned to the helper. This method blocks. */
+  HelperContainer locate() {
+    Map<String, Ip> found = new TreeMap<>();
+    for (Map.Entry<String, ContainerNetwork> network :
+        tools.onEngine().inspect(id).getNetworkSettings().getNetworks().entrySet()) {
+      String address = network.getValue().getIpAddress();
+      if (address != null && !address.isEmpty()) {
+        found.put(network.getKey(), Ip.parse(address));
+      }
+    }
+    addresses = found;
+    return this;
+  }
+
+  String id() {
+    return id;
+  }
+
+  /** Returns a stage that completes with an explanation when the helper has exited. */
+  CompletableFuture<String> ended() {
+    return ended;
+  }
+
+  /**
+   * Sends an empty request regularly, because a proxy before the engine may close an idle
+   * connection.
+   */
+  private void keepAlive() {
+    if (!ended.isDone()) {
+      channel.send(Frame.of(Type.REQUEST, 0, "ping"));
+      tools.loop().schedule(KEEP_ALIVE, this::keepAlive);
+    }
+  }
+
+  private void read() {
+    String error = channel.read(this::dispatch);
+    channel.close();
+    ended.complete("its helper container has exited" + (error.isEmpty() ? "" : ": " + error));
+    requests.values().forEach(this::failIfEnded);
+    tunnels.values().forEach(Tunnel::reset);
+  }
+
+  private void dispatch(Frame frame) {
+    switch (frame.type()) {
+      case PACKET -> packets.accept(frame.payload().array());
+      case ACCEPTED -> accepted(frame.channel(), frame.text().split(" ", -1));
+      case ANSWER, FAILURE -> {
+        CompletableFuture<String> request = requests.remove(frame.channel());
+        if (request != null && frame.type() == Type.ANSWER) {
+          request.complete(frame.text());
+        } else if (request != null) {
+          request.completeExceptionally(new IOException(frame.text()));
+        }
+      }
+      default -> receivers.getOrDefault(frame.channel(), late -> {}).accept(frame);
+    }
+  }
+
+  // --- Requests ---
+
+  private CompletableFuture<String> expect(int number) {
+    CompletableFuture<String> answer = new CompletableFuture<>();
+    requests.put(number, answer);
+    failIfEnded(answer);
+    return answer;
+  }
+
+  private void failIfEnded(CompletableFuture<String> answer) {
+    if (ended.isDone()) {
+      answer.completeExceptionally(new IOException(ended.join()));
+    }
+  }
+
+  /** Sends a request to the helper's program, and blocks until the program has answered. */
+  String ask(String request) throws IOException {
+    int number = lastChannel.addAndGet(2);
+    CompletableFuture<String> answer = expect(number);
+    channel.send(Frame.of(Type.REQUEST, number, request));
+    return await(answer);
+  }
+
+  private String await(CompletableFuture<String> answer) throws IOException {
+    try {
+      return answer.get(tools.engine().answerLimit().toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException failed) {
+      throw new IOException(EngineFailures.text(failed), failed);
+    } catch (TimeoutException silent) {
+      throw new IOException("its helper container does not answer", silent);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the wait for a helper container was interrupted");
+    }
+  }
+
+  /**
+   * Lists the IPv4 sockets of the namespace. This method blocks.
+   *
+   * @param states the states to select, as {@code /proc/net/tcp} writes them, separated by spaces
+   */
+  List<Connection> sockets(String protocol, String states) throws IOException {
+    return ask("sockets " + protocol + " " + states)
+        .lines()
+        .map(line -> line.split(" ", -1))
+        .map(words -> new Connection(endpoint(words[0], words[1]), endpoint(words[2], words[3])))
+        .toList();
+  }
+
+  private static InetSocketAddress endpoint(String address, String port) {
+    return new InetSocketAddress(Ip.parse(address).toInetAddress(), Integer.parseInt(port));
+  }
+
+  // --- Connections ---
+
+  /**
+   * Joins {@code local} to a new connection to {@code target}, and blocks until both are closed.
+   */
+  void connect(SocketChannel local, InetSocketAddress target, KafkaAddresses kafka) {
+    int number = lastChannel.addAndGet(2);
+    Tunnel tunnel = newTunnel(number, kafka);
+    channel.send(connectFrame(number, "tcp", target));
+    try {
+      tunnel.run(local, tools.work());
+    } finally {
+      forget(number);
+    }
+  }
+
+  private static Frame connectFrame(int number, String protocol, InetSocketAddress target) {
+    String address = target.getAddress().getHostAddress();
+    return Frame.of(Type.CONNECT, number, protocol + " " + address + " " + target.getPort());
+  }
+
+  private Tunnel newTunnel(int number, KafkaAddresses kafka) {
+    Tunnel tunnel = new Tunnel(channel, number, kafka);
+    tunnels.put(number, tunnel);
+    receivers.put(number, tunnel::receive);
+    if (ended.isDone()) {
+      tunnel.reset();
+    }
+    return tunnel;
+  }
+
+  private void forget(int number) {
+    tunnels.remove(number);
+    receivers.remove(number);
+  }
+
+  /** Waits briefly for the open connections, which may still carry the last output of a task. */
+  void drain() {
+    try {
+      for (int i = 0; i < DRAIN_POLLS && !tunnels.isEmpty() && !ended.isDone(); i++) {
+        new CountDownLatch(1).await(DRAIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Makes the helper accept TCP connections, unless it does so already. This method blocks. */
+  synchronized void listen(int port, Acceptor acceptor) throws IOException {
+    if (acceptors.putIfAbsent(port, acceptor) == null) {
+      ask("listen " + port);
+    }
+  }
+
+  private void accepted(int number, String[] callerAndPort) {
+    Tunnel tunnel = newTunnel(number, new KafkaAddresses(Map.of()));
+    Acceptor acceptor = Objects.requireNonNull(acceptors.get(Integer.valueOf(callerAndPort[1])));
+    var unused =
+        tools
+            .work()
+            .call(
+                () -> {
+                  try {
+                    InetSocketAddress destination =
+                        acceptor.destination(Ip.parse(callerAndPort[0]));
+                    tunnel.run(SocketChannel.open(destination), tools.work());
+                  } catch (IOException | RuntimeException refused) {
+                    LOG.debug("a connection to port {} is reset", callerAndPort[1], refused);
+                    tunnel.reset();
+                  } finally {
+                    forget(number);
+                  }
+                  return true;
+                });
+  }
+
+  /**
+   * Opens a UDP socket in the namespace, and returns the number of that flow.
+   *
+   * @param replies receives each datagram from {@code target}, and must not block
+   */
+  int openFlow(InetSocketAddress target, Consumer<ByteBuffer> replies) {
+    int number = lastChannel.addAndGet(2);
+    receivers.put(
+        number,
+        frame -> {
+          if (frame.type() == Type.DATA) {
+            replies.accept(frame.payload());
+          }
+        });
+    channel.send(connectFrame(number, "udp", target));
+    return number;
+  }
+
+  void sendDatagram(int flow, ByteBuffer datagram) {
+    channel.offer(new Frame(Type.DATA, flow, datagram));
+  }
+
+  void closeFlow(int flow) {
+    channel.send(Frame.of(Type.RESET, flow, ""));
+    forget(flow);
+  }
+
+  // --- Faults ---
+
+  @Override
+  public Map<String, Ip> addresses() {
+    return addresses;
+  }
+
+  @Override
+  public void divert(Map<Ip, Ip> sourceByPeer, Consumer<byte[]> receiver) throws IOException {
+    packets = receiver;
+    StringBuilder request = new StringBuilder("divert");
+    sourceByPeer.forEach((peer, own) -> request.append(' ').append(peer).append(' ').append(own));
+    try {
+      ask(request.toString());
+    } catch (IOException failure) {
+      if (!ended.isDone()) { // A helper that has exited has no traffic left to divert.
+        throw new IOException(
+            failure.getMessage()
+                + "; use an engine that can give a container NET_ADMIN and /dev/net/tun",
+            failure);
+      }
+    }
+  }
+
+  @Override
+  public void deliver(byte[] packet) {
+    channel.offer(new Frame(Type.PACKET, 0, ByteBuffer.wrap(packet)));
+  }
+
+  @Override
+  public List<Connection> connections() throws IOException {
+    // These are the states ESTABLISHED, FIN_WAIT1, FIN_WAIT2 and CLOSE_WAIT.
+    return ended.isDone() ? List.of() : sockets("tcp", "01 04 05 08");
+  }
+
+  /** Stops the helper, which releases its addresses and names. This method blocks. */
+  @Override
+  public void close() {
+    try {
+      // After a kill, Podman would release the addresses only some time later.
+      tools.engine().calls().stopContainerCmd(id).withTimeout(0).exec();
+    } catch (RuntimeException exited) {
+      LOG.debug("helper container {} could not be stopped", id, exited);
+    }
+    disconnect();
+  }
+
+  /** Closes the connection to the helper, which then exits by itself. */
+  void disconnect() {
+    channel.close();
+  }
+}

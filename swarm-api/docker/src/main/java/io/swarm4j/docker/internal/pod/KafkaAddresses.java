@@ -1,0 +1,96 @@
+package io.swarm4j.docker.internal.pod;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.store.View;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Replaces the ports of localhost in the responses of a Kafka broker on one connection. A broker
+ * advertises the port that the compose file publishes, but a test may have moved it to a free port.
+ * The broker's settings are left alone, because they can be in any variable or file, and some
+ * images derive their listeners from them.
+ *
+ * <p>Kafka writes an address as a host name followed by a port of four bytes, so the replacement
+ * needs no parser. The same bytes could be data in another protocol. A connection is therefore
+ * changed only if it begins with the request ApiVersions, as that of every Kafka client does.
+ */
+final class KafkaAddresses {
+  private static final List<ByteBuffer> HOSTS =
+      List.of(US_ASCII.encode("localhost"), US_ASCII.encode("127.0.0.1"));
+  private static final Pattern MOVED = Pattern.compile("(\\d{1,5})=(\\d{1,5})");
+  private static final int HOST_BYTES = 9;
+  private static final int API_VERSIONS = 18;
+  private static final int MAX_FIRST_REQUEST = 1024;
+
+  private final Map<Integer, Integer> replacements;
+
+  /** The size, the type and the version of the first request. */
+  private final ByteBuffer beginning = ByteBuffer.allocate(8);
+
+  private volatile boolean isKafka;
+
+  /**
+   * Takes the port at which the test reaches a broker, for each port that a broker may advertise.
+   */
+  KafkaAddresses(Map<Integer, Integer> replacements) {
+    this.replacements = replacements;
+  }
+
+  /**
+   * Returns the port of localhost for each port that a broker of a service may advertise. A broker
+   * also advertises the ports of the other brokers of its stack.
+   */
+  static Map<Integer, Integer> replacementsFor(ServiceSpec service, View view) {
+    Map<Integer, Integer> ports = new HashMap<>();
+    Set<Integer> published = new HashSet<>();
+    for (Service each : view.services()) {
+      each.spec().endpoint().ports().forEach(port -> published.add(port.published()));
+      MOVED
+          .matcher(each.spec().task().container().env().getOrDefault("SWARM_MOVED_PORTS", ""))
+          .results()
+          .forEach(
+              pair -> ports.put(Integer.valueOf(pair.group(1)), Integer.valueOf(pair.group(2))));
+    }
+    // A port that only the test's properties name is published without having been moved.
+    for (PortSpec port : service.endpoint().ports()) {
+      if (port.published() != 0 && !published.contains(port.target())) {
+        ports.putIfAbsent(port.target(), port.published());
+      }
+    }
+    return ports;
+  }
+
+  /** Examines data from the client. Must be called by one thread. */
+  void sent(ByteBuffer data) {
+    if (beginning.hasRemaining()) {
+      beginning.put(data.slice(0, Math.min(data.limit(), beginning.remaining())));
+      isKafka =
+          !beginning.hasRemaining()
+              && Integer.compareUnsigned(beginning.getInt(0), MAX_FIRST_REQUEST) < 0
+              && beginning.getShort(4) == API_VERSIONS
+              && beginning.get(6) == 0;
+    }
+  }
+
+  /** Replaces the ports in data from the broker. */
+  void received(ByteBuffer data) {
+    if (!isKafka || replacements.isEmpty()) {
+      return;
+    }
+    for (int port = HOST_BYTES; port + Integer.BYTES <= data.limit(); port++) {
+      if (data.getShort(port) == 0 && HOSTS.contains(data.slice(port - HOST_BYTES, HOST_BYTES))) {
+        data.putInt(port, replacements.getOrDefault(data.getInt(port), data.getInt(port)));
+      }
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package io.swarm4j.docker.internal.pod;
+
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.internal.ComposeProject;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The containers of one slot: the task's container, and normally a {@link HelperContainer} that
+ * owns the network namespace. The helper starts first, so faults apply from the task's first
+ * packet.
+ *
+ * <p>One task at a time uses a pod. Under Compose's meaning, the next task of the slot restarts the
+ * same container, which keeps its files and its address. A pod that cannot be used again is
+ * <em>retired</em>. Its container stays until no task needs its log. This class is thread-safe.
+ */
+final class Pod {
+  private final TaskContext creator;
+  private final String disk;
+  private final String container;
+  private final @Nullable Namespace namespace;
+  private final boolean ownsNamespace;
+  private final List<Mount> erasable;
+  private final Set<PodTask> tasks = new LinkedHashSet<>();
+  private @Nullable PodTask latest;
+  private boolean inUse;
+  private boolean retired;
+  private boolean diskLost;
+
+  /** A helper, and the bridge to the ports of its network namespace. */
+  record Namespace(HelperContainer helper, PortBridge bridge) {}
+
+  /**
+   * Describes containers that have been created.
+   *
+   * @param disk the name under which the slot keeps its anonymous volumes
+   * @param namespace the namespace of the task's container, or null if the engine provides it
+   * @param ownsNamespace false if the namespace belongs to another pod
+   * @param erasable the named volumes that the loss of the disk erases
+   */
+  Pod(
+      TaskContext creator,
+      String disk,
+      String container,
+      @Nullable Namespace namespace,
+      boolean ownsNamespace,
+      List<Mount> erasable) {
+    this.creator = creator;
+    this.disk = disk;
+    this.container = container;
+    this.namespace = namespace;
+    this.ownsNamespace = ownsNamespace;
+    this.erasable = List.copyOf(erasable);
+  }
+
+  TaskContext creator() {
+    return creator;
+  }
+
+  String container() {
+    return container;
+  }
+
+  @Nullable Namespace namespace() {
+    return namespace;
+  }
+
+  /** Returns the pod's own helper, or null if it has none or uses that of another pod. */
+  @Nullable HelperContainer ownHelper() {
+    return ownsNamespace && namespace != null ? namespace.helper() : null;
+  }
+
+  List<Mount> erasable() {
+    return erasable;
+  }
+
+  /**
+   * Returns the name of the disk that the slot's next container takes over, or null for a new disk.
+   */
+  synchronized @Nullable String diskForSuccessor() {
+    return diskLost || inUse || !ComposeProject.includes(creator.service()) ? null : disk;
+  }
+
+  synchronized void loseDisk() {
+    diskLost = true;
+  }
+
+  /** Returns the task that uses the pod, or null if the pod is idle. */
+  synchronized @Nullable PodTask user() {
+    return inUse ? latest : null;
+  }
+
+  /** Returns the task that has used the pod last, or null if there is none. */
+  synchronized @Nullable PodTask latest() {
+    return latest;
+  }
+
+  /** Checks whether the pod is idle, and has the container that a task would create. */
+  synchronized boolean suits(TaskContext task) {
+    return !retired
+        && diskForSuccessor() != null
+        && (namespace == null || !namespace.helper().ended().isDone())
+        && task.service().task().equals(creator.service().task())
+        && PodPlan.of(task).settings().equals(PodPlan.of(creator).settings())
+        && task.files().equals(creator.files());
+  }
+
+  /**
+   * Checks whether the pod has a namespace that is not about to end, so that a sidecar can join it.
+   */
+  synchronized boolean hasLastingNamespace() {
+    return inUse && !diskLost && namespace != null && !namespace.helper().ended().isDone();
+  }
+
+  synchronized void use(PodTask task) {
+    tasks.add(task);
+    latest = task;
+    inUse = true;
+  }
+
+  synchronized void release(PodTask task) {
+    inUse &= latest != task;
+  }
+
+  /** Marks the pod as retired, and returns false if it was retired before. */
+  synchronized boolean retire() {
+    boolean first = !retired;
+    retired = true;
+    return first;
+  }
+
+  synchronized void forget(PodTask task) {
+    tasks.remove(task);
+  }
+
+  /** Returns whether the pod is retired, and no task needs its log any more. */
+  synchronized boolean isUnneeded() {
+    return retired && tasks.isEmpty();
+  }
+}

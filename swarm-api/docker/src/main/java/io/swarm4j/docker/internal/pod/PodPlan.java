@@ -1,0 +1,211 @@
+package io.swarm4j.docker.internal.pod;
+
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.model.Capability;
+import com.github.dockerjava.api.model.ContainerNetwork;
+import com.github.dockerjava.api.model.Device;
+import com.github.dockerjava.api.model.HostConfig;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.container.ContainerPlan;
+import io.swarm4j.docker.internal.container.DockerHealthChecks;
+import io.swarm4j.docker.internal.container.LogRotation;
+import io.swarm4j.internal.EngineLabels;
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.ContainerHostName;
+import io.swarm4j.model.Network;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.store.View;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Translates a task's spec into the requests that create the two containers of its {@link Pod}. The
+ * helper gets the network settings, because the task's container joins the helper's namespace.
+ *
+ * @param settings the keys of the compose file for which the spec has no field
+ */
+record PodPlan(TaskContext task, EngineLabels settings) {
+  private static final String SERVICE_MODE = "service:";
+
+  /** A tenant's labels are ignored, because they would let it choose privileges. */
+  static PodPlan of(TaskContext task) {
+    return new PodPlan(
+        task, EngineLabels.in(task.scope() == null ? task.service().labels() : Map.of()));
+  }
+
+  /**
+   * Returns the task's {@code network_mode}, or an empty string if it uses the swarm's networks.
+   */
+  String networkMode() {
+    Network builtIn = NetworkLookup.ofNode(task.task(), task.service());
+    return builtIn == null ? settings.get("network_mode") : builtIn.name();
+  }
+
+  /** Returns the service whose network namespace the task joins, or an empty string. */
+  String networkOwner() {
+    return networkMode().startsWith(SERVICE_MODE)
+        ? networkMode().substring(SERVICE_MODE.length())
+        : "";
+  }
+
+  /** Returns the options of each entry of the key {@code tmpfs}, by its path. */
+  Map<String, String> tmpfs() {
+    return settings.under("tmpfs").values();
+  }
+
+  boolean needsHelper() {
+    return !networkMode().matches("none|(service|container):.*");
+  }
+
+  /**
+   * Returns whether the task uses the network of the engine's host. Its helper then only forwards
+   * connections to the task's published ports, and never changes that network.
+   */
+  boolean isOnHost() {
+    return networkMode().equals("host");
+  }
+
+  /**
+   * Returns the container's host name. The default has no underscore, which many servers refuse.
+   */
+  String hostname() {
+    boolean chosen = task.service().task().container().hostname() != null;
+    return ContainerHostName.of(
+        chosen ? task.hostname() : task.hostname().replace('_', '-'), chosen);
+  }
+
+  /** Returns the task's places on the engine's networks, and creates the networks if necessary. */
+  Map<String, ContainerNetwork> endpoints(EngineSession session, View view) {
+    Map<String, ContainerNetwork> endpoints = new LinkedHashMap<>();
+    if (!networkMode().isEmpty()) {
+      return endpoints;
+    }
+    String service = task.service().name();
+    for (Attachment attachment : task.task().attachments()) {
+      Network network = view.network(attachment.network());
+      if (network != null && !network.spec().ingress()) {
+        Set<String> names = new LinkedHashSet<>(List.of(task.name(), hostname()));
+        for (String name : serviceNames(service, attachment.aliases())) {
+          names.addAll(List.of(name, "tasks." + name, task.task().slot() + "." + name));
+        }
+        ContainerNetwork place = new ContainerNetwork().withAliases(List.copyOf(names));
+        String key = EngineLabels.in(network.spec().labels()).get("key");
+        String fixed = settings.get("ipv4_address." + key);
+        if (!fixed.isEmpty()) {
+          place.withIpamConfig(new ContainerNetwork.Ipam().withIpv4Address(fixed));
+        }
+        endpoints.put(session.network(network), place);
+      }
+    }
+    if (endpoints.isEmpty()) {
+      endpoints.put(session.defaultNetwork(task.task().scope()), new ContainerNetwork());
+    }
+    return endpoints;
+  }
+
+  static List<String> serviceNames(String service, List<String> aliases) {
+    return Stream.concat(Stream.of(service), aliases.stream()).distinct().toList();
+  }
+
+  /**
+   * Returns the request for the task's container as if the container had a namespace of its own.
+   *
+   * @param mode the network mode of the container
+   */
+  CreateContainerCmd container(
+      EngineConnection engine, EngineSession session, String image, PodMounts mounts, String mode) {
+    CreateContainerCmd command =
+        new ContainerPlan(
+                session.name("tasks"),
+                task,
+                LogRotation.DEFAULT.driver(engine.isPodman()),
+                ContainerPlan.onNetwork(mode),
+                mounts.mounts(),
+                Map.of())
+            .command(engine, image)
+            // The agent runs the health check, so that it works alike on every engine.
+            .withHealthcheck(DockerHealthChecks.none());
+    Map<String, String> labels = new LinkedHashMap<>(Objects.requireNonNull(command.getLabels()));
+    labels.putAll(session.labels());
+    HostConfig config = Objects.requireNonNull(command.withLabels(labels).getHostConfig());
+    applySettings(config.withTmpFs(tmpfs()));
+    if (!settings.get("entrypoint").isEmpty()) {
+      command.withEntrypoint(""); // This removes the entrypoint of the image.
+    }
+    return command;
+  }
+
+  private void applySettings(HostConfig config) {
+    for (Map.Entry<String, String> setting : settings.values().entrySet()) {
+      String value = setting.getValue();
+      switch (setting.getKey()) {
+        case "shm_size" -> config.withShmSize(Long.valueOf(value));
+        case "mem_reservation" -> config.withMemoryReservation(Long.valueOf(value));
+        case "cpu_shares" -> config.withCpuShares(Integer.valueOf(value));
+        case "cpuset" -> config.withCpusetCpus(value);
+        case "cgroup" -> config.withCgroupnsMode(value);
+        case "runtime" -> config.withRuntime(value);
+        case "ipc" -> config.withIpcMode(value);
+        case "pid" -> config.withPidMode(value);
+        default -> {}
+      }
+    }
+    List<String> options = new ArrayList<>(Objects.requireNonNull(config.getSecurityOpts()));
+    options.addAll(settings.under("security_opt").values().values());
+    config.withSecurityOpts(options);
+  }
+
+  /**
+   * Copies the network settings of the task's container to its helper.
+   *
+   * @param diverts whether the helper gets the privileges that network faults need
+   */
+  CreateContainerCmd configure(CreateContainerCmd helper, HostConfig ofTask, boolean diverts) {
+    if (isOnHost()) {
+      Objects.requireNonNull(helper.getHostConfig()).withNetworkMode(networkMode());
+      return helper;
+    }
+    Map<String, String> sysctls = new TreeMap<>(task.service().task().container().sysctls());
+    sysctls.keySet().removeIf(name -> !name.startsWith("net."));
+    HostConfig config =
+        Objects.requireNonNull(helper.getHostConfig())
+            .withNetworkMode(networkMode())
+            .withExtraHosts(ofTask.getExtraHosts())
+            .withDns(ofTask.getDns())
+            .withDnsSearch(ofTask.getDnsSearch())
+            .withDnsOptions(ofTask.getDnsOptions());
+    if (diverts) {
+      // A delayed packet can arrive on the tun device after the route for its sender is gone.
+      sysctls.put("net.ipv4.conf.all.rp_filter", "0");
+      sysctls.put("net.ipv4.conf.default.rp_filter", "0");
+      config.withCapAdd(Capability.NET_ADMIN).withDevices(Device.parse("/dev/net/tun"));
+    }
+    config.withSysctls(sysctls);
+    return helper.withHostName(hostname()).withDomainName(settings.get("domainname"));
+  }
+
+  /**
+   * Makes a container join a helper's namespace, and removes the settings that conflict with that.
+   */
+  void join(CreateContainerCmd container, HelperContainer helper, boolean podman) {
+    Map<String, String> sysctls = new TreeMap<>(task.service().task().container().sysctls());
+    sysctls.keySet().removeIf(name -> name.startsWith("net."));
+    // Docker passes the helper's host name on by itself, and refuses another one.
+    container.withHostName(podman ? hostname() : "").withExposedPorts(List.of());
+    Objects.requireNonNull(container.getHostConfig())
+        .withNetworkMode("container:" + helper.id())
+        .withExtraHosts()
+        .withDns(List.of())
+        .withDnsSearch(List.of())
+        .withDnsOptions(List.of())
+        .withSysctls(sysctls);
+  }
+}

@@ -1,0 +1,303 @@
+package io.swarm4j.docker.internal.pod;
+
+import io.swarm4j.NodeOptions;
+import io.swarm4j.agent.Container;
+import io.swarm4j.agent.OpenContainers;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.docker.AdmissionPolicy;
+import io.swarm4j.docker.PullPolicy;
+import io.swarm4j.docker.RegistryCredentials;
+import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.client.EngineDiscovery;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.container.ContainerAdmission;
+import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.image.PulledImages;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.internal.PacketFaults;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.ImageSupport;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Callbacks;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the tasks of all nodes of an embedded swarm as {@link Pod}s on the engine that {@link
+ * EngineDiscovery} finds. This class owns the connection to the engine and the swarm's {@link
+ * EngineSession}. It is thread-safe after {@link #begin}.
+ */
+final class PodRuntimes implements ContainerRuntimes {
+  private static final Logger LOG = LoggerFactory.getLogger(PodRuntimes.class);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
+
+  private final Time time;
+  private final List<ServiceSpec> services;
+  private final Closeables resources = new Closeables();
+  private volatile @Nullable Parts parts;
+
+  /** The collaborators that all tasks share. */
+  record Parts(
+      ContainerTools tools,
+      Supplier<View> views,
+      EngineSession session,
+      SessionImages images,
+      Pods pods,
+      ProgramFronts fronts,
+      DiskErasure erasure) {}
+
+  /**
+   * The service provider. It is public only because {@link java.util.ServiceLoader} requires that.
+   */
+  public static final class Finder implements Provider {
+    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+
+    @Override
+    public Optional<String> obstacle() {
+      try {
+        EngineConnection.open(EngineDiscovery.ofProcess().find(), ANSWER_LIMIT).close();
+        return Optional.empty();
+      } catch (SwarmException absent) {
+        return Optional.of(String.valueOf(absent.getMessage()));
+      }
+    }
+
+    @Override
+    public ContainerRuntimes runtimes(Time time, List<ServiceSpec> services) {
+      return new PodRuntimes(time, services);
+    }
+  }
+
+  private PodRuntimes(Time time, List<ServiceSpec> services) {
+    this.time = time;
+    this.services = List.copyOf(services);
+  }
+
+  private Parts parts() {
+    return Objects.requireNonNull(parts, "begin has not been called");
+  }
+
+  @Override
+  public void begin(Supplier<View> views, @Nullable PacketFaults faults) {
+    String id = HexFormat.of().toHexDigits(time.newChance().nextLong()).substring(0, 10);
+    ContainerTools tools = resources.own(connect());
+    SessionImages images = new SessionImages(tools);
+    try {
+      EngineSession session = resources.own(new EngineSession(tools, id, images.helper()));
+      Pods pods = new Pods(tools, session, views, faults);
+      ProgramFronts fronts = resources.own(new ProgramFronts(session, views, pods));
+      parts =
+          new Parts(
+              tools,
+              views,
+              session,
+              images,
+              pods,
+              fronts,
+              new DiskErasure(session, tools.engine()));
+    } catch (InterruptedException stop) {
+      throw interrupted(stop);
+    }
+    follow(-1);
+  }
+
+  private ContainerTools connect() {
+    try {
+      EngineConnection engine =
+          EngineConnection.open(
+              EngineDiscovery.ofProcess().find(), EngineConnection.DEFAULT_ANSWER_LIMIT);
+      return new ContainerTools(
+          time, engine, PullPolicy.MISSING, RegistryCredentials.STORED, new PulledImages(null));
+    } catch (UnavailableException absent) {
+      if (services.isEmpty()) {
+        throw absent;
+      }
+      throw new UnavailableException(
+          "the services "
+              + services.stream().map(ServiceSpec::name).toList()
+              + " cannot run as containers: "
+              + absent.getMessage(),
+          absent);
+    }
+  }
+
+  private static UnavailableException interrupted(InterruptedException stop) {
+    Thread.currentThread().interrupt();
+    return new UnavailableException("the start of the containers was interrupted", stop);
+  }
+
+  /** Adapts the fronts and the idle pods to each new state of the swarm, until the swarm closes. */
+  private void follow(long handled) {
+    Parts own = parts();
+    if (own.pods().isClosing()) {
+      return;
+    }
+    View view = own.views().get();
+    if (view.revision() == handled) {
+      own.tools().loop().schedule(POLL_INTERVAL, () -> follow(handled));
+      return;
+    }
+    Callbacks.whenComplete(
+        own.tools()
+            .work()
+            .call(
+                () -> {
+                  own.fronts().refresh();
+                  own.pods().retireAbandoned(own.views().get());
+                  return true;
+                }),
+        (done, failure) -> {
+          if (failure != null && !own.pods().isClosing()) {
+            LOG.warn("containers may be unable to reach the programs of the swarm", failure);
+          }
+          own.tools().loop().schedule(POLL_INTERVAL, () -> follow(view.revision()));
+        });
+  }
+
+  @Override
+  public void prepareImages() {
+    Parts own = parts();
+    View view = own.views().get();
+    Map<Boolean, List<ServiceSpec>> byBuild =
+        services.stream()
+            .filter(service -> ProgramFronts.isContainer(service, view))
+            .collect(Collectors.partitioningBy(SessionImages::isBuilt));
+    List<ServiceSpec> built = byBuild.getOrDefault(true, List.of());
+    Set<String> builtImages = built.stream().map(PodRuntimes::image).collect(Collectors.toSet());
+    Map<ServiceSpec, Future<?>> pulls = new LinkedHashMap<>();
+    for (ServiceSpec service : byBuild.getOrDefault(false, List.of())) {
+      if (!builtImages.contains(image(service))) {
+        pulls.put(service, own.tools().work().call(() -> own.images().of(service)));
+      }
+    }
+    try {
+      awaitAnchor(own.session());
+      for (Map.Entry<ServiceSpec, Future<?>> pull : pulls.entrySet()) {
+        await(
+            pull.getKey(),
+            pull.getValue(),
+            "; correct the image's name, or log in to its registry");
+      }
+      // The builds run in the order of the file, because one image can be the base of another.
+      for (ServiceSpec service : built) {
+        await(service, own.tools().work().call(() -> own.images().of(service)), "");
+      }
+    } catch (InterruptedException stop) {
+      throw interrupted(stop);
+    }
+  }
+
+  private static String image(ServiceSpec service) {
+    return ImageSupport.normalized(service.task().container().image());
+  }
+
+  private static void awaitAnchor(EngineSession session) throws InterruptedException {
+    try {
+      session.awaitAnchor();
+    } catch (ExecutionException failed) {
+      throw new UnavailableException(
+          "the helper image "
+              + SessionImages.helperName()
+              + " does not work ("
+              + EngineFailures.text(failed)
+              + "); "
+              + SessionImages.CHOOSE_HELPER,
+          failed);
+    }
+  }
+
+  private static void await(ServiceSpec service, Future<?> image, String remedy)
+      throws InterruptedException {
+    try {
+      image.get();
+    } catch (ExecutionException failed) {
+      Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+      String place = "service " + service.name() + ": ";
+      throw cause instanceof TaskFailure
+          ? new UnavailableException(place + cause.getMessage() + remedy)
+          : new UnavailableException(place + EngineFailures.text(cause), cause);
+    }
+  }
+
+  @Override
+  public Runtime create(NodeOptions node, Time ofNode, Loop loop) {
+    return new OfNode(parts());
+  }
+
+  @Override
+  public void prepareToClose() {
+    Parts own = parts;
+    if (own != null) {
+      own.pods().prepareToClose();
+    }
+  }
+
+  @Override
+  public void close() {
+    prepareToClose();
+    resources.close();
+  }
+
+  /** The runtime of one node, which owns only that node's tasks. */
+  private static final class OfNode implements Runtime {
+    private final Parts parts;
+    private final OpenContainers<PodTask> tasks = new OpenContainers<>("the container runtime");
+
+    OfNode(Parts parts) {
+      this.parts = parts;
+    }
+
+    @Override
+    public NodeDescription describe() {
+      return parts.tools().description().latest();
+    }
+
+    @Override
+    public Container create(TaskContext context) {
+      // The author of a test may choose any privileges, as with docker compose, but a tenant may
+      // not.
+      if (context.scope() != null) {
+        ContainerAdmission.admit(AdmissionPolicy.STANDARD, context);
+      }
+      PodTask task = new PodTask(context, parts, tasks::remove);
+      tasks.add(task);
+      return task;
+    }
+
+    @Override
+    public CompletionStage<List<Container>> recover() {
+      return CompletableFuture.completedFuture(List.of());
+    }
+
+    @Override
+    public void close() {
+      if (tasks.shut()) {
+        tasks.removeAll(parts.tools().loop(), CLOSE_LIMIT);
+      }
+    }
+  }
+}

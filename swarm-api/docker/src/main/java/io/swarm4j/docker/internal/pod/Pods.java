@@ -1,0 +1,304 @@
+package io.swarm4j.docker.internal.pod;
+
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.model.ContainerNetwork;
+import com.github.dockerjava.api.model.HostConfig;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.Relays;
+import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.PacketFaults;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.store.View;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates, hands over and retires the {@link Pod} of each slot. All nodes of the swarm share one
+ * instance, because the next task of a slot may run on another node.
+ *
+ * <p>This class is thread-safe, and its methods block. Each slot has a lock that orders the changes
+ * of its pod.
+ */
+final class Pods {
+  private static final Logger LOG = LoggerFactory.getLogger(Pods.class);
+  private static final long OWNER_POLL_MILLIS = 50;
+
+  private final ContainerTools tools;
+  private final EngineSession session;
+  private final Supplier<View> views;
+  private final @Nullable PacketFaults faults;
+  private final Map<SlotId, Slot> slots = new ConcurrentHashMap<>();
+  private final Map<Ip, Pod> byAddress = new ConcurrentHashMap<>();
+  private volatile boolean closing;
+
+  private record SlotId(ServiceId service, SlotKey slot) {}
+
+  private static final class Slot {
+    private volatile @Nullable Pod pod;
+  }
+
+  /**
+   * Creates an empty table.
+   *
+   * @param faults applies network faults, or is null if faults are disabled
+   */
+  Pods(
+      ContainerTools tools,
+      EngineSession session,
+      Supplier<View> views,
+      @Nullable PacketFaults faults) {
+    this.tools = tools;
+    this.session = session;
+    this.views = views;
+    this.faults = faults;
+  }
+
+  private Slot slotOf(TaskContext task) {
+    return slots.computeIfAbsent(
+        new SlotId(task.task().serviceId(), task.task().slot()), first -> new Slot());
+  }
+
+  /** Checks whether a task can get its pod before its start without disturbing another task. */
+  boolean isFirstOfSlot(TaskContext task) {
+    return slotOf(task).pod == null && PodPlan.of(task).networkMode().isEmpty();
+  }
+
+  /** Returns the pod for a task, which is either the idle pod of its slot or a new one. */
+  Pod claim(PodTask task, InspectImageResponse image) throws IOException, InterruptedException {
+    TaskContext context = task.context();
+    Slot slot = slotOf(context);
+    synchronized (slot) {
+      Pod former = slot.pod;
+      PodTask running = former == null ? null : former.user();
+      if (running != null && cannotOverlap(context, image)) {
+        running.evict();
+      }
+      if (former != null && former.suits(context)) {
+        task.succeed(former.latest());
+        former.use(task);
+        return former;
+      }
+      String disk = former == null ? null : former.diskForSuccessor();
+      if (former != null && former.user() == null) {
+        retire(former);
+      }
+      Pod pod = create(context, image, disk == null ? context.task().id().toString() : disk);
+      pod.use(task);
+      slot.pod = pod;
+      return pod;
+    }
+  }
+
+  /**
+   * Checks whether a task would write to the same data, or take the same address, as its
+   * predecessor. The predecessor can still run, because its node is cut off or an update starts the
+   * new task first. On separate machines the two would not meet, but here all nodes share one
+   * engine.
+   */
+  private static boolean cannotOverlap(TaskContext task, InspectImageResponse image) {
+    // Under Compose's meaning, the anonymous volumes belong to the slot too.
+    boolean keepsDisk = ComposeProject.includes(task.service());
+    return !PodPlan.of(task).settings().under("ipv4_address").values().isEmpty()
+        || (keepsDisk && !PodMounts.volumesOf(image).isEmpty())
+        || task.service().task().container().mounts().stream()
+            .filter(mount -> !mount.readOnly() && mount.type() != Mount.MountType.TMPFS)
+            .anyMatch(mount -> keepsDisk || mount.source() != null);
+  }
+
+  private Pod create(TaskContext task, InspectImageResponse image, String disk)
+      throws IOException, InterruptedException {
+    EngineConnection engine = tools.engine();
+    PodPlan plan = PodPlan.of(task);
+    PodMounts mounts = new PodMounts(session, engine, task, image, disk);
+    CreateContainerCmd command =
+        plan.container(engine, session, SessionImages.id(image), mounts, plan.networkMode());
+    HostConfig config = Objects.requireNonNull(command.getHostConfig());
+    Pod.Namespace namespace =
+        plan.needsHelper() ? newNamespace(plan, config) : namespaceOf(plan.networkOwner());
+    Closeables undo = new Closeables();
+    try {
+      if (namespace != null && plan.needsHelper()) {
+        undo.own(namespace.helper());
+      }
+      if (namespace != null && !plan.isOnHost()) {
+        plan.join(command, namespace.helper(), engine.isPodman());
+      }
+      String id = engine.create(command, Map.of());
+      undo.own(() -> session.remove(id));
+      mounts.fill(id);
+      mounts.requireVisible(id);
+      return new Pod(task, disk, id, namespace, plan.needsHelper(), mounts.erasable());
+    } catch (RuntimeException refused) {
+      undo.close();
+      throw mounts.explain(refused);
+    } catch (IOException failure) {
+      undo.close();
+      throw failure;
+    }
+  }
+
+  private Pod.Namespace newNamespace(PodPlan plan, HostConfig ofTask) throws IOException {
+    Map<String, ContainerNetwork> endpoints = plan.endpoints(session, views.get());
+    String name = plan.task().name();
+    HelperContainer helper;
+    try {
+      helper =
+          session.start(plan.configure(session.helper(name), ofTask, faults != null), endpoints);
+    } catch (RuntimeException refused) {
+      if (faults == null) {
+        throw refused;
+      }
+      // The test may not need network faults. If it injects one, that call fails.
+      LOG.debug("the helper of task={} cannot get privileges", name, refused);
+      helper = session.start(plan.configure(session.helper(name), ofTask, false), endpoints);
+    }
+    return new Pod.Namespace(
+        helper,
+        new PortBridge(
+            helper,
+            tools.work(),
+            KafkaAddresses.replacementsFor(plan.task().service(), views.get())));
+  }
+
+  /**
+   * Returns the namespace of a service's pod, or null if no service is named. A task of the service
+   * counts as started before its pod exists, so this method waits for the pod.
+   */
+  private Pod.@Nullable Namespace namespaceOf(String service) throws InterruptedException {
+    if (service.isEmpty()) {
+      return null;
+    }
+    Service owner = views.get().serviceNamed(service);
+    boolean expected = owner != null && ProgramFronts.isContainer(owner.spec(), views.get());
+    long polls = tools.engine().answerLimit().toMillis() / OWNER_POLL_MILLIS;
+    for (long i = 0; expected && i < polls && !closing; i++) {
+      for (Slot slot : slots.values()) {
+        Pod pod = slot.pod;
+        if (pod != null
+            && pod.creator().service().name().equals(service)
+            && pod.hasLastingNamespace()) {
+          return pod.namespace();
+        }
+      }
+      new CountDownLatch(1).await(OWNER_POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    throw EngineFailures.startFailed(
+        "network_mode names the service "
+            + service
+            + ", which has no running container with a network; name a service that has one");
+  }
+
+  /** Puts the current faults in force for a task that is about to start in its pod. */
+  void connect(TaskContext task, Pod pod) {
+    Pod.Namespace namespace = pod.namespace();
+    HelperContainer own = pod.ownHelper();
+    if (own != null) {
+      own.addresses().values().forEach(address -> byAddress.put(address, pod));
+    }
+    boolean onHost = namespace != null && namespace.bridge().isOnHost();
+    if (faults == null || onHost || !(task.names() instanceof Relays relays)) {
+      return;
+    }
+    if (own != null) {
+      faults.attach(task.task().id(), own);
+    } else if (namespace != null) {
+      faults.share(task.task().id(), namespace.helper());
+    }
+    if (namespace != null || PodPlan.of(task).networkMode().equals("none")) {
+      relays.covers(task.task().id());
+    }
+  }
+
+  /** Returns the task whose container has an address on the engine, or null if there is none. */
+  @Nullable TaskContext at(Ip address) {
+    Pod pod = byAddress.get(address);
+    PodTask task = pod == null ? null : pod.latest();
+    return task == null ? null : task.context();
+  }
+
+  /** Retires an idle pod, unless the next task of its slot can use it. */
+  void retireIfSpent(Pod pod) {
+    Slot slot = slotOf(pod.creator());
+    synchronized (slot) {
+      if (pod.user() == null && (slot.pod != pod || pod.diskForSuccessor() == null)) {
+        retire(pod);
+      }
+    }
+  }
+
+  /**
+   * Retires the idle pods of slots that get no further task. Their helpers would otherwise keep
+   * answering to the service's name.
+   */
+  void retireAbandoned(View view) {
+    for (Map.Entry<SlotId, Slot> entry : slots.entrySet()) {
+      Slot slot = entry.getValue();
+      Pod pod = slot.pod;
+      if (pod != null && pod.user() == null && isAbandoned(entry.getKey(), view)) {
+        synchronized (slot) {
+          if (pod.user() == null) {
+            retire(pod);
+          }
+        }
+      }
+    }
+  }
+
+  private static boolean isAbandoned(SlotId slot, View view) {
+    Service service = view.service(slot.service());
+    return service == null
+        || service.isRemoved()
+        || view.tasksIn(slot.service(), slot.slot()).stream().noneMatch(Task::isDesiredAlive);
+  }
+
+  private void retire(Pod pod) {
+    HelperContainer helper = pod.ownHelper();
+    if (closing || !pod.retire()) {
+      return;
+    }
+    if (helper != null) {
+      helper.drain();
+      helper.close();
+      byAddress.values().remove(pod);
+      if (faults != null) {
+        faults.detach(helper);
+      }
+    }
+    removeIfUnneeded(pod);
+  }
+
+  /** Removes the containers of a retired pod once no task needs their log. */
+  void removeIfUnneeded(Pod pod) {
+    HelperContainer helper = pod.ownHelper();
+    if (!closing && pod.isUnneeded() && session.remove(pod.container()) && helper != null) {
+      session.remove(helper.id());
+    }
+  }
+
+  /** Leaves all further removals to the session, which makes them at once when it closes. */
+  void prepareToClose() {
+    closing = true;
+  }
+
+  boolean isClosing() {
+    return closing;
+  }
+}

@@ -1,0 +1,177 @@
+package io.swarm4j.docker.internal.pod;
+
+import com.github.dockerjava.api.command.InspectImageResponse;
+import io.swarm4j.agent.HostFacts;
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.image.ImageBuild;
+import io.swarm4j.docker.internal.image.ImageStore;
+import io.swarm4j.internal.EngineLabels;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Printable;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pulls or builds the images of a swarm's containers as {@code docker compose up} does, and reports
+ * the progress of slow work. Each image is obtained once. This class is thread-safe, and its
+ * methods block.
+ */
+final class SessionImages {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionImages.class);
+  private static final Duration REPORT_PERIOD = Duration.ofSeconds(5);
+  private static final String HELPER_PROPERTY = "swarm4j.helper-image";
+  private static final String HELPER_VARIABLE = "SWARM4J_HELPER_IMAGE";
+  private static final String DEFAULT_HELPER = "python:3-alpine";
+
+  /** The remedy for a helper image that is missing or does not work. */
+  static final String CHOOSE_HELPER =
+      "name an image that has python3 with -D" + HELPER_PROPERTY + " or " + HELPER_VARIABLE;
+
+  private final ContainerTools tools;
+  private final Map<Wanted, Obtained> images = new ConcurrentHashMap<>();
+
+  private record Wanted(String image, String platform, String policy, EngineLabels build) {}
+
+  /** The result for one image. Its lock lets concurrent callers share a pull or build. */
+  private static final class Obtained {
+    private @Nullable InspectImageResponse image;
+  }
+
+  SessionImages(ContainerTools tools) {
+    this.tools = tools;
+  }
+
+  static String helperName() {
+    return System.getProperty(
+        HELPER_PROPERTY, System.getenv().getOrDefault(HELPER_VARIABLE, DEFAULT_HELPER));
+  }
+
+  /** Returns the id of the image of helper containers. */
+  String helper() throws InterruptedException {
+    try {
+      return id(obtain(helperName(), new EngineLabels(Map.of()), null));
+    } catch (TaskFailure missing) {
+      throw new UnavailableException(
+          "the helper " + missing.getMessage() + "; " + CHOOSE_HELPER, missing);
+    }
+  }
+
+  static String id(InspectImageResponse image) {
+    return ImageStore.Image.of(image).id();
+  }
+
+  static boolean isBuilt(ServiceSpec service) {
+    return !EngineLabels.in(service.labels()).get("build.context").isEmpty();
+  }
+
+  /**
+   * Returns the image of a service of the default scope.
+   *
+   * @throws TaskFailure if the image cannot be pulled or built
+   */
+  InspectImageResponse of(ServiceSpec service) throws InterruptedException {
+    String name = service.task().container().image();
+    EngineLabels settings = EngineLabels.in(service.labels());
+    Wanted wanted =
+        new Wanted(
+            name, settings.get("platform"), settings.get("pull_policy"), settings.under("build"));
+    Obtained obtained = images.computeIfAbsent(wanted, first -> new Obtained());
+    synchronized (obtained) {
+      if (obtained.image == null) {
+        obtained.image = obtain(name, settings, service.registryLogin());
+      }
+      return obtained.image;
+    }
+  }
+
+  private InspectImageResponse obtain(String name, EngineLabels settings, @Nullable Payload login)
+      throws InterruptedException {
+    String policy = settings.get("pull_policy");
+    String platform = settings.get("platform");
+    boolean builds = !settings.get("build.context").isEmpty();
+    Optional<InspectImageResponse> present =
+        tools.images().find(name).filter(image -> runsOn(image, platform));
+    if (present.isPresent() && !policy.equals(builds ? "build" : "always")) {
+      return present.get();
+    }
+    String found = name;
+    try (Progress progress = new Progress((builds ? "building " : "pulling ") + name)) {
+      if (builds) {
+        found =
+            ImageBuild.run(
+                tools.engine(), tools.images(), name, settings, line -> progress.latest = line);
+      } else if (policy.equals("never")) {
+        throw missing(name, "pull_policy is never, so load the image into the engine first");
+      } else {
+        pull(name, platform, login, progress);
+      }
+    }
+    return tools.images().find(found).orElseThrow(() -> missing(name, "the engine has lost it"));
+  }
+
+  private void pull(String name, String platform, @Nullable Payload login, Progress progress)
+      throws InterruptedException {
+    try {
+      tools.images().pull(name, platform, login, reason -> progress.latest = detail(reason));
+    } catch (TaskFailure failed) {
+      throw missing(name, detail(failed.reason()));
+    }
+  }
+
+  private static String detail(Reason reason) {
+    return reason instanceof Reason.Image image ? image.detail() : reason.toString();
+  }
+
+  private static boolean runsOn(InspectImageResponse image, String platform) {
+    String[] parts = platform.split("/", -1);
+    String architecture = HostFacts.architecture(Objects.requireNonNullElse(image.getArch(), ""));
+    return parts.length < 2 || HostFacts.architecture(parts[1]).equals(architecture);
+  }
+
+  private static TaskFailure missing(String name, String why) {
+    return new TaskFailure(
+        new Reason.Image(name, why), "image " + name + " cannot be pulled (" + why + ")");
+  }
+
+  /** Reports the latest state of a pull or build at regular intervals, until it is closed. */
+  private final class Progress implements AutoCloseable {
+    private final String work;
+    private volatile String latest = "";
+    private volatile boolean closed;
+
+    Progress(String work) {
+      this.work = work;
+      LOG.info("{}", work);
+      tools.loop().schedule(REPORT_PERIOD, this::report);
+    }
+
+    private void report() {
+      if (closed) {
+        return;
+      }
+      String line = "still " + work + ": " + Printable.line(latest);
+      if (LOG.isInfoEnabled()) {
+        LOG.info("{}", line);
+      } else {
+        // Many test suites have no logger, and a test that is silent for minutes seems to hang.
+        System.err.println("swarm4j: " + line);
+      }
+      tools.loop().schedule(REPORT_PERIOD, this::report);
+    }
+
+    @Override
+    public void close() {
+      closed = true;
+    }
+  }
+}

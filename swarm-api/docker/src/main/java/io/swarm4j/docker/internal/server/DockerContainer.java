@@ -1,0 +1,616 @@
+package io.swarm4j.docker.internal.server;
+
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.model.ExposedPort;
+import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.agent.HealthCallback;
+import io.swarm4j.agent.Interaction;
+import io.swarm4j.agent.LogOptions;
+import io.swarm4j.agent.LogSink;
+import io.swarm4j.agent.NetProbe;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.LastUsage;
+import io.swarm4j.agent.internal.TaskConnection;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.container.ContainerLabels;
+import io.swarm4j.docker.internal.container.ContainerLogReading;
+import io.swarm4j.docker.internal.container.ContainerMeter;
+import io.swarm4j.docker.internal.container.ContainerNames;
+import io.swarm4j.docker.internal.container.DockerHealthChecks;
+import io.swarm4j.docker.internal.container.EngineAttachment;
+import io.swarm4j.docker.internal.container.EngineContainers;
+import io.swarm4j.docker.internal.container.EngineTask;
+import io.swarm4j.docker.internal.kernel.KernelNetworking;
+import io.swarm4j.docker.internal.server.ContainerLifecycle.Ending;
+import io.swarm4j.docker.internal.server.ContainerLifecycle.Progress;
+import io.swarm4j.model.HealthCheck;
+import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.network.NetworkLookup;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one task of a server in a container of its own. This class holds the container's id and its
+ * {@link ContainerLifecycle}.
+ *
+ * <p>A running container is not polled. Its exit and health are learned from the engine's events,
+ * and it is inspected again after every outage. Calls to the engine are retried during an outage,
+ * so each step must tolerate that an unanswered call has already taken effect.
+ */
+final class DockerContainer extends EngineTask {
+  private static final Logger LOG = LoggerFactory.getLogger(DockerContainer.class);
+  private static final int MAX_RECREATIONS = 2;
+
+  private final ServerTools server;
+  private final ManagedContainers registry;
+  private final ContainerLifecycle lifecycle;
+  private final @Nullable TaskContext context;
+  private final AtomicInteger pendingInspections = new AtomicInteger();
+  private final EngineHealth health = new EngineHealth();
+  private volatile @Nullable String id;
+  private volatile @Nullable AutoCloseable pull;
+  private volatile Consumer<Reason> progress = reason -> {};
+  private volatile @Nullable InetAddress source;
+  private volatile Details details = Details.UNKNOWN;
+
+  /**
+   * The results of the inspection that follows the start.
+   *
+   * @param exclusive whether the container holds a host port or a fixed address that the next task
+   *     may need
+   */
+  private record Details(
+      @Nullable Ip address,
+      boolean terminal,
+      boolean openStdin,
+      boolean exclusive,
+      String stopSignal,
+      @Nullable ContainerMeter meter) {
+    static final Details UNKNOWN = new Details(null, false, false, true, "", null);
+  }
+
+  /**
+   * Gives a log reader access to this container. The engine may end a log stream while the
+   * container still runs, so the reader must check the container's state.
+   */
+  private final ContainerLogReading.Source logSource =
+      new ContainerLogReading.Source() {
+        @Override
+        public String id() {
+          return containerId();
+        }
+
+        @Override
+        public CompletionStage<Boolean> runs() {
+          return lifecycle.hasEnded()
+              ? CompletableFuture.completedFuture(false)
+              : server
+                  .inspections()
+                  .getRetryingServerErrors(
+                      "the inspection of container " + containerName(),
+                      () -> EngineContainers.runs(tools.onEngine().inspect(containerId())),
+                      () -> !lifecycle.hasEnded());
+        }
+      };
+
+  /** Creates the object for a new task, whose container does not exist yet. */
+  DockerContainer(TaskContext context, ServerTools server, ManagedContainers registry) {
+    super(context.task().id(), context.name(), server.common());
+    this.server = server;
+    this.registry = registry;
+    this.context = context;
+    this.lifecycle = new ContainerLifecycle(Progress.PULLING);
+    exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
+  }
+
+  /** Adopts a running or exited container from a previous run of the node. */
+  DockerContainer(
+      TaskId task, InspectContainerResponse found, ServerTools server, ManagedContainers registry) {
+    super(task, found.getName(), server.common());
+    this.server = server;
+    this.registry = registry;
+    this.context = null;
+    this.lifecycle = new ContainerLifecycle(Progress.STARTED);
+    this.id = found.getId();
+    openLog();
+    Map<String, String> labels = found.getConfig().getLabels();
+    resume(
+        status(found, List.of())
+            .withPayloads(ContainerLabels.payloads(labels == null ? Map.of() : labels)));
+    poll(found);
+  }
+
+  /**
+   * Deletes the task's secret and config files if {@code neverStarts} is true. A task whose
+   * container will never start stays in the task history, but has no further use for these files.
+   */
+  private void forgetFilesIf(boolean neverStarts) {
+    if (neverStarts) {
+      tools.work().execute(() -> server.cleanup().ended(task()));
+    }
+  }
+
+  private TaskContext requireContext() {
+    return Objects.requireNonNull(
+        context, "an adopted container has no task context and cannot be prepared or started");
+  }
+
+  @Override
+  protected String containerId() {
+    return Objects.requireNonNull(id, "the container has not been created yet");
+  }
+
+  @Override
+  public void onProgress(Consumer<Reason> listener) {
+    progress = listener;
+  }
+
+  // --- Lifecycle steps ---
+
+  @Override
+  protected void prepareNow() throws InterruptedException {
+    TaskContext task = requireContext();
+    image = server.retrying().get(() -> ensureImage(task), () -> !lifecycle.isAbandoned());
+    pull = null;
+    if (lifecycle.isAbandoned()) {
+      // Skips creating the container, because the task has been stopped and no caller is waiting
+      // for it.
+      return;
+    }
+    lifecycle.creating();
+    try {
+      String made =
+          server.retrying().get(() -> server.owned().create(task), () -> !lifecycle.isAbandoned());
+      id = made;
+      registry.created(made, this);
+    } catch (RuntimeException failure) {
+      server.startFailures().failed(task.task().serviceId(), failure);
+      throw failure;
+    } finally {
+      if (id == null || lifecycle.isAbandoned()) {
+        server.cleanup().ended(task());
+      }
+    }
+  }
+
+  private InspectImageResponse ensureImage(TaskContext task) {
+    try {
+      return tools.images().ensure(task, progress, cancel -> pull = cancel);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new TaskFailure(
+          new Reason.Stopped("interrupted"), "the image pull was interrupted", stop);
+    }
+  }
+
+  @Override
+  protected void abandonPreparation() {
+    lifecycle.abandon();
+    AutoCloseable running = pull;
+    if (running != null) {
+      try {
+        running.close();
+      } catch (Exception ended) {
+        LOG.debug("the image pull of task={} could not be cancelled cleanly", name, ended);
+      }
+    }
+  }
+
+  @Override
+  protected ContainerStatus startNow() throws InterruptedException {
+    InspectContainerResponse found;
+    try {
+      RuntimeException refusal = server.retrying().get(this::startOnce).orElse(null);
+      for (int i = 0;
+          i < MAX_RECREATIONS && refusal != null && EngineFailures.isRemoved(refusal);
+          i++) {
+        recreate(refusal);
+        refusal = server.retrying().get(this::startOnce).orElse(null);
+      }
+      lifecycle.started();
+      found = inspected();
+      if (refusal != null && isCreatedOnly(found)) {
+        throw refusal;
+      }
+      openLog();
+    } catch (RuntimeException failure) {
+      server.startFailures().failed(requireContext().task().serviceId(), failure);
+      throw startFailed(failure);
+    }
+    server.startFailures().reset();
+    Integer pid = found.getState().getPid();
+    if (pid != null && pid > 0) {
+      TaskContext task = requireContext();
+      if (NetworkLookup.ofNode(task.task(), task.service())
+          // Skips a predefined network such as "host", which belongs to the node and must never be
+          // reconfigured.
+          == null) {
+        server.networking().started(task, pid);
+      }
+    }
+    if (requireContext().service().mode().isJob()) {
+      LastUsage.follow(this, loop(), () -> !lifecycle.hasEnded());
+    }
+    return status(found, requireContext().service().task().container().exposedPorts());
+  }
+
+  /**
+   * Prepares the task again because its container or network was removed before the container
+   * started. This happens with {@code docker system prune}, which removes unstarted containers
+   * together with their networks and images.
+   */
+  private void recreate(RuntimeException refusal) throws InterruptedException {
+    LOG.info(
+        "task={} is being prepared again because its container or network was removed before it"
+            + " started: {}",
+        name,
+        EngineFailures.text(refusal));
+    registry.forget(containerId());
+    prepareNow(); // Also removes any leftover container of that name.
+  }
+
+  /**
+   * Starts the container, unless an earlier attempt has already started it. A task runs only once,
+   * so a retry must not restart a container that has exited in the meantime.
+   *
+   * @return the engine's error, if it returned one. The container may be running despite the error
+   */
+  private Optional<RuntimeException> startOnce() {
+    if (lifecycle.progress() == Progress.STARTING
+        && !isCreatedOnly(tools.onEngine().inspect(containerId()))) {
+      return Optional.empty();
+    }
+    lifecycle.starting();
+    try {
+      tools.onEngine().start(containerId());
+      return Optional.empty();
+    } catch (RuntimeException refusal) {
+      if (EngineFailures.isOutage(refusal)) {
+        throw refusal;
+      }
+      return Optional.of(refusal);
+    }
+  }
+
+  private static boolean isCreatedOnly(InspectContainerResponse found) {
+    return "created".equals(found.getState().getStatus());
+  }
+
+  private InspectContainerResponse inspected() throws InterruptedException {
+    return server
+        .retrying()
+        .getRetryingServerErrors(
+            () -> tools.onEngine().inspect(containerId()), () -> !lifecycle.hasEnded());
+  }
+
+  private ContainerStatus status(InspectContainerResponse found, List<Integer> declared) {
+    TreeSet<Integer> ports = new TreeSet<>(declared);
+    ExposedPort[] exposed = found.getConfig().getExposedPorts();
+    if (exposed != null) {
+      for (ExposedPort port : exposed) {
+        ports.add(port.getPort());
+      }
+    }
+    Ip address = tools.onEngine().address(found);
+    String wanted = context == null ? null : context.service().task().container().stopSignal();
+    Integer pid = found.getState().getPid();
+    boolean ownStack = !"host".equals(found.getHostConfig().getNetworkMode());
+    ContainerMeter meter =
+        new ContainerMeter(
+            Path.of("/"),
+            found.getId(),
+            pid == null ? 0 : pid,
+            ownStack && server.kernel() != null);
+    details =
+        new Details(
+            address,
+            Boolean.TRUE.equals(found.getConfig().getTty()),
+            Boolean.TRUE.equals(found.getConfig().getStdinOpen()),
+            EngineContainers.isExclusive(found),
+            wanted == null ? stopSignal(found) : wanted,
+            meter);
+    boolean attached =
+        context == null
+            || context.task().attachments().stream()
+                .anyMatch(attachment -> attachment.address().equals(address));
+    return new ContainerStatus(
+        found.getId(), pid == null ? 0 : pid, null, List.copyOf(ports), attached ? null : address);
+  }
+
+  @Override
+  protected void askToEnd() {
+    lifecycle.signal();
+    send(details.stopSignal());
+  }
+
+  @Override
+  protected void forceToEnd() {
+    send("SIGKILL");
+  }
+
+  private void send(String signal) {
+    server
+        .signals()
+        .getRetryingServerErrors(
+            "the delivery of " + signal + " to " + containerName(),
+            () -> {
+              // Record the usage first, because the kernel discards it when the container exits.
+              Optional.ofNullable(details.meter())
+                  .flatMap(ContainerMeter::fromFiles)
+                  .ifPresent(lastUsage::note);
+              return tools.onEngine().kill(containerId(), signal);
+            },
+            () -> !lifecycle.hasEnded())
+        .whenComplete(
+            (sent, failure) -> {
+              if (failure != null) {
+                LOG.debug("task={} could not be sent {}", name, signal, failure);
+                poll();
+              }
+            });
+  }
+
+  @Override
+  public CompletionStage<Void> replaceFiles(List<TaskFile> files) {
+    return onWorker(() -> server.files().replace(task(), files));
+  }
+
+  @Override
+  public CompletionStage<Void> signal(String signal) {
+    return onWorker(
+        () -> server.retrying().get(() -> tools.onEngine().kill(containerId(), "SIG" + signal)));
+  }
+
+  @Override
+  protected CompletionStage<Void> doRemove() {
+    return onEngine()
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? server.removals().remove(found.get(), task(), containerName()).gone()
+                    : CompletableFuture.completedFuture(null))
+        .thenCompose(gone -> onWorker(() -> registry.removed(this, id)));
+  }
+
+  /**
+   * Returns the id of the container that must be removed, if there is one. If the response to the
+   * create call was lost, this searches the engine, because the container may exist anyway.
+   */
+  private CompletionStage<Optional<String>> onEngine() {
+    return id == null && lifecycle.progress() != Progress.PULLING
+        ? server
+            .inspections()
+            .getRetryingServerErrors(
+                "the search for container " + containerName(),
+                () -> server.owned().find(task()),
+                () -> true)
+        : CompletableFuture.completedFuture(Optional.ofNullable(id));
+  }
+
+  private String containerName() {
+    return context == null ? ContainerNames.shown(name) : ContainerNames.of(context);
+  }
+
+  // --- Engine events ---
+
+  /**
+   * Handles the engine's event that the container's program has exited.
+   *
+   * <p>The engine answers an inspection only after it has cleaned up the container, which takes
+   * seconds when many containers exit at once. To let the next task start sooner, the exit is
+   * reported without an inspection where that is safe. The container is still inspected if it holds
+   * a host port or fixed address that the next task may need, or if the reason for the exit is not
+   * yet known.
+   *
+   * @param code the exit code, or null if the event did not include it
+   */
+  void died(@Nullable Integer code) {
+    Ending ending = lifecycle.ending();
+    boolean expected = ending == Ending.SIGNALLED || ending == Ending.EXITED;
+    if (code == null || code == KILLED || details.exclusive() || !expected) {
+      poll();
+    } else if (lifecycle.exit()) {
+      server.cleanup().ended(task());
+      hasEnded(new Exit(code, false, ""));
+    }
+  }
+
+  /**
+   * Inspects the container asynchronously and updates its exit and health status. Requests that
+   * arrive during an inspection are combined into one further inspection.
+   */
+  void poll() {
+    if (pendingInspections.getAndIncrement() == 0) {
+      checkOnce();
+    }
+  }
+
+  /**
+   * Inspects the container once, and repeats the inspection if {@link #poll()} was called in the
+   * meantime.
+   */
+  private void checkOnce() {
+    int asked = pendingInspections.get();
+    String sought = id;
+    server
+        .inspections()
+        .getRetryingServerErrors(
+            "the inspection of container " + containerName(),
+            this::checkNow,
+            () -> !lifecycle.hasEnded())
+        .whenComplete(
+            (found, failure) -> {
+              if (failure != null && EngineFailures.isNotFound(failure)) {
+                // Use a worker thread, because this deletes files.
+                tools.work().execute(() -> gone(sought));
+              } else if (failure != null) {
+                LOG.debug("the container of task={} could not be inspected", name, failure);
+              }
+              if (pendingInspections.addAndGet(-asked) > 0) {
+                checkOnce();
+              }
+            });
+  }
+
+  private boolean checkNow() {
+    poll(tools.onEngine().inspect(containerId()));
+    return true;
+  }
+
+  private void poll(InspectContainerResponse found) {
+    InspectContainerResponse.ContainerState state = found.getState();
+    String status = Objects.requireNonNullElse(state.getStatus(), "");
+    if (status.equals("exited") || status.equals("dead")) {
+      if (lifecycle.hasEnded()) {
+        return;
+      }
+      Exit exit = exitOf(found);
+      if (lifecycle.exit()) {
+        server.cleanup().ended(task());
+        hasEnded(exit);
+      }
+    } else if (state.getHealth() != null) {
+      health.found(state.getHealth());
+    }
+  }
+
+  /**
+   * Ends the task because another client of the engine has removed the task's container. The
+   * container's real exit code is unknown in that case. Does nothing if the container had not
+   * started yet, because starting the task then creates a new container.
+   */
+  void gone(@Nullable String which) {
+    if (Objects.equals(which, id) && lifecycle.disappear()) {
+      server.cleanup().ended(task());
+      hasEnded(new Exit(KILLED, false, "the container was removed from the engine"));
+    }
+  }
+
+  @Override
+  public Optional<AutoCloseable> followHealth(HealthCheck check, HealthListener listener) {
+    // With Podman, the agent runs the checks itself. Podman needs systemd timers to run health
+    // checks, and does not support a start interval.
+    return DockerHealthChecks.isForEngine(check) && !tools.engine().isPodman()
+        ? Optional.of(health.follow(listener))
+        : Optional.empty();
+  }
+
+  // --- Probes, logs, commands and usage ---
+
+  @Override
+  public Interaction attach(ExecStreams streams) {
+    if (!isRunning()) {
+      return Interaction.failed(notRunning());
+    }
+    return new EngineAttachment(
+        tools.engine(),
+        tools.work(),
+        containerId(),
+        details.terminal(),
+        details.openStdin(),
+        streams,
+        exit());
+  }
+
+  @Override
+  public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
+    return whileRunning(
+        () ->
+            TaskConnection.open(
+                source(),
+                new InetSocketAddress(address().toInetAddress(), port),
+                streams,
+                tools.work()));
+  }
+
+  @Override
+  protected ProbeResult runProbe(Probe probe, Duration timeout) throws Exception {
+    if (probe instanceof Probe.Http http) {
+      return NetProbe.http(source(), address().toInetAddress(), http.port(), http.path(), timeout);
+    } else if (probe instanceof Probe.Tcp tcp) {
+      return NetProbe.tcp(source(), address().toInetAddress(), tcp.port(), timeout);
+    } else if (probe instanceof Probe.Callback named && context != null) {
+      HealthCallback callback = server.callbacks().get(named.name());
+      if (callback != null) {
+        boolean healthy = callback.isHealthy(context);
+        return new ProbeResult(healthy, healthy ? 0 : 1, "callback " + named.name());
+      }
+    }
+    return super.runProbe(probe, timeout);
+  }
+
+  private Ip address() {
+    return Optional.ofNullable(details.address()).orElseThrow(() -> unreachable());
+  }
+
+  /**
+   * Returns the source address for a connection to the container, or null to let the operating
+   * system choose it. With the kernel data plane, this also moves the calling thread into the
+   * host's network namespace.
+   *
+   * <p>The host routes a packet into an overlay network only if the packet comes from the host's
+   * own address on that overlay. Any other packet would leave through the default route.
+   */
+  private @Nullable InetAddress source() throws SocketException {
+    Ip known = address();
+    KernelNetworking kernel = server.kernel();
+    if (kernel == null) {
+      return null;
+    }
+    kernel.enterHost();
+    if (source == null) {
+      source = KernelNetworking.sourceFor(known);
+    }
+    if (source == null && isOnOverlay(known)) {
+      throw new NoRouteToHostException(
+          "the node cannot reach the container at "
+              + known
+              + " because its host has no address on that overlay network");
+    }
+    return source;
+  }
+
+  private boolean isOnOverlay(Ip known) {
+    return context != null
+        && context.task().attachments().stream().anyMatch(each -> each.address().equals(known));
+  }
+
+  @Override
+  protected ContainerLogReading newLogReading(LogOptions options, LogSink sink) {
+    return new ContainerLogReading(tools, logSource, options, sink);
+  }
+
+  @Override
+  protected @Nullable ContainerMeter meter() {
+    return lifecycle.hasEnded() ? null : details.meter();
+  }
+
+  @Override
+  public boolean countsConnections() {
+    ContainerMeter present = details.meter();
+    return present != null && present.countsConnections();
+  }
+}

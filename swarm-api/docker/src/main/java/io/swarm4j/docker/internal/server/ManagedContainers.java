@@ -1,0 +1,162 @@
+package io.swarm4j.docker.internal.server;
+
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.Event;
+import com.github.dockerjava.api.model.EventActor;
+import io.swarm4j.agent.Container;
+import io.swarm4j.agent.OpenContainers;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.docker.internal.client.EngineWatch;
+import io.swarm4j.docker.internal.kernel.KernelNetworking;
+import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.TaskId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the containers that a server's runtime has created or adopted, and routes the engine's
+ * events to them. This class is thread-safe.
+ */
+public final class ManagedContainers {
+  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
+
+  private final ServerTools server;
+  private final Map<String, DockerContainer> byId = new ConcurrentHashMap<>();
+  private final Map<TaskId, StandaloneContainer> guests = new ConcurrentHashMap<>();
+  private final OpenContainers<DockerContainer> containers =
+      new OpenContainers<>("the Docker runtime");
+
+  public ManagedContainers(ServerTools server) {
+    this.server = server;
+  }
+
+  public ServerTools server() {
+    return server;
+  }
+
+  public Container create(TaskContext task) {
+    if (GuestServices.isGuest(task.service())) {
+      StandaloneContainer guest = new StandaloneContainer(task, this);
+      guests.put(guest.task(), guest);
+      return guest;
+    }
+    DockerContainer container = new DockerContainer(task, server, this);
+    containers.add(container);
+    return container;
+  }
+
+  void created(String id, DockerContainer container) {
+    byId.put(id, container);
+  }
+
+  /** Forgets an id whose container has disappeared before its start, and is created again. */
+  void forget(String id) {
+    byId.remove(id);
+  }
+
+  /**
+   * Returns the {@link StandaloneContainer} of a task, and creates it if necessary. Such a task
+   * represents a standalone container that was found on the container engine.
+   *
+   * @param addedTo the container's id if the container was connected to the task's network only
+   *     after it had been created, and null otherwise
+   */
+  StandaloneContainer guest(TaskId task, @Nullable String addedTo) {
+    return guests.computeIfAbsent(task, first -> new StandaloneContainer(task, addedTo, this));
+  }
+
+  /** Takes over a container from a previous run of the node. */
+  DockerContainer adopt(TaskId task, InspectContainerResponse found) {
+    DockerContainer container = new DockerContainer(task, found, server, this);
+    containers.add(container);
+    byId.put(found.getId(), container);
+    return container;
+  }
+
+  public boolean knows(String id) {
+    return byId.containsKey(id);
+  }
+
+  /**
+   * Returns the tasks whose containers this runtime instance has created or adopted, and not yet
+   * removed.
+   */
+  public Set<TaskId> tasks() {
+    return containers.tasks();
+  }
+
+  void removed(StandaloneContainer guest) {
+    guests.remove(guest.task());
+    server.cleanup().removed(guest.task());
+  }
+
+  /** Releases the files and networks of a task whose container is gone. This method blocks. */
+  void removed(DockerContainer container, @Nullable String id) {
+    if (id != null) {
+      byId.remove(id);
+    }
+    server.cleanup().removed(container.task());
+    containers.remove(container);
+  }
+
+  public void onContainerEvent(Event event) {
+    EventActor actor = event.getActor();
+    String id = actor == null ? null : actor.getId();
+    if (actor == null || id == null) {
+      return;
+    }
+    String action = Objects.requireNonNullElse(event.getAction(), "");
+    DockerContainer container = byId.get(id);
+    if (container == null) {
+      TaskId task = StandaloneLabels.task(actor.getAttributes());
+      StandaloneContainer guest = task == null ? null : guests.get(task);
+      if (guest != null) {
+        guest.onEngineEvent(action);
+      }
+      guests.values().stream()
+          .filter(each -> each.wasAddedTo(id))
+          .forEach(each -> each.onEngineEvent(action));
+      return;
+    }
+    switch (action) {
+      // A start event needs no action, because this runtime started the container itself.
+      case "start" -> {}
+      case "destroy" -> container.gone(id);
+      case "die" -> container.died(EngineWatch.exitCode(event));
+      default -> container.poll();
+    }
+  }
+
+  public void onNetworkEvent(Event event) {
+    KernelNetworking kernel = server.kernel();
+    Map<String, String> told = event.getActor() == null ? null : event.getActor().getAttributes();
+    String container = told == null ? null : told.get("container");
+    if (container != null) {
+      guests.values().stream()
+          .filter(each -> each.wasAddedTo(container))
+          .forEach(StandaloneContainer::expectStart);
+    } else if (kernel != null) {
+      server.common().work().execute(kernel::networksChanged);
+    }
+  }
+
+  /** Inspects all containers, because the events during an outage of the engine are lost. */
+  public void pollAll() {
+    byId.values().forEach(DockerContainer::poll);
+    guests.values().forEach(StandaloneContainer::poll);
+  }
+
+  /** Rejects all further containers, and returns whether this was the first call. */
+  public boolean shut() {
+    return containers.shut();
+  }
+
+  /** Removes all containers, and waits up to 30 seconds until they are gone. */
+  public void removeAll() {
+    containers.removeAll(server.common().loop(), CLOSE_LIMIT);
+  }
+}

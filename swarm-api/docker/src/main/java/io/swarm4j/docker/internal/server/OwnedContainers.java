@@ -1,0 +1,264 @@
+package io.swarm4j.docker.internal.server;
+
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.model.Container;
+import com.github.dockerjava.api.model.ContainerNetwork;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.docker.ContainerNetworking;
+import io.swarm4j.docker.ContainerNetworking.Attachments;
+import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
+import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.client.EngineSettings;
+import io.swarm4j.docker.internal.container.ContainerLabels;
+import io.swarm4j.docker.internal.container.ContainerMounts;
+import io.swarm4j.docker.internal.container.ContainerNames;
+import io.swarm4j.docker.internal.container.ContainerPlan;
+import io.swarm4j.docker.internal.container.DockerHealthChecks;
+import io.swarm4j.docker.internal.container.EngineContainers;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskSpec.LogDriver;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.dns.ResolvConf;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates and finds the containers of one node on a container engine.
+ *
+ * <p>This class has no mutable state. The engine is the only record of the containers, which are
+ * recognized by the node's owner label. All methods that call the engine block, and must not run on
+ * a loop. They do not retry, but are written so that a caller can repeat them after a lost
+ * response.
+ */
+public final class OwnedContainers {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnedContainers.class);
+
+  private final String owner;
+  private final EngineConnection engine;
+  private final EngineContainers containers;
+  private final TaskFiles files;
+  private final ContainerNetworking networking;
+  private final Supplier<EngineSettings> settings;
+  private final Supplier<LogDriver> logDriver;
+  private final @Nullable SocketMounts socket;
+
+  public OwnedContainers(
+      String owner,
+      EngineConnection engine,
+      TaskFiles files,
+      ContainerNetworking networking,
+      Supplier<EngineSettings> settings,
+      Supplier<LogDriver> logDriver,
+      @Nullable SocketMounts socket) {
+    this.owner = owner;
+    this.engine = engine;
+    this.containers = new EngineContainers(engine);
+    this.files = files;
+    this.networking = networking;
+    this.settings = settings;
+    this.logDriver = logDriver;
+    this.socket = socket;
+  }
+
+  String owner() {
+    return owner;
+  }
+
+  /**
+   * Returns all containers that are labeled as belonging to this node, in any state, newest first.
+   */
+  public List<Container> all() {
+    return engine
+        .calls()
+        .listContainersCmd()
+        .withShowAll(true)
+        .withLabelFilter(ContainerLabels.of(owner))
+        .exec();
+  }
+
+  /**
+   * Creates a task's container and returns its id. If an earlier attempt whose response was lost
+   * has already created a container for the task, that container is replaced.
+   */
+  String create(TaskContext task) {
+    List<Mount> mounts = ContainerMounts.of(task);
+    ContainerMounts.requireSupported(mounts, task.files(), engine, settings.get());
+    if (engine.isPodman()) {
+      requireNoLogTag(task.service().task().logDriver());
+    }
+    ExistingVolumes.requireAsDefined(mounts, engine);
+    try {
+      return create(task, socket == null ? mounts : socket.inPlace(mounts));
+    } catch (TaskFailure refused) {
+      if (socket == null
+          || !String.valueOf(refused.getMessage()).contains(socket.file().toString())) {
+        throw refused;
+      }
+      LOG.warn(
+          "task={} mounts the container engine's own socket, which does not serve the swarm API,"
+              + " because the engine cannot see the node's directory {}. If the node runs in a"
+              + " container, mount that directory from the host",
+          task.name(),
+          MemoryFolder.MEMORY);
+      return create(task, mounts);
+    }
+  }
+
+  /**
+   * Fails the task if it sets the log option {@code tag} for a driver other than journald. Podman
+   * does not support that, and its own error would say only that its monitor process failed.
+   */
+  private void requireNoLogTag(@Nullable LogDriver log) {
+    if (log != null && log.options().containsKey("tag")) {
+      String driver = log.name().isEmpty() ? settings.get().logDriver() : log.name();
+      if (!driver.equals("journald")) {
+        throw EngineFailures.startFailed(
+            "Podman supports the log option tag only with journald, not with "
+                + driver
+                + "; remove the option, or use the journald driver");
+      }
+    }
+  }
+
+  /**
+   * Returns whether a running container mounts the API socket of a previous run of this node, on
+   * which nothing listens any more.
+   */
+  boolean hasDeadSocket(InspectContainerResponse found) {
+    return socket != null && EngineContainers.runs(found) && socket.isMountedBy(found);
+  }
+
+  private String create(TaskContext task, List<Mount> mounts) {
+    Network ofNode = NetworkLookup.ofNode(task.task(), task.service());
+    Attachments networks =
+        ofNode == null ? networking.attach(task) : networking.attachLocally(task, ofNode.name());
+    Map<String, Path> written = files.write(task, resolver(task, networks), settings.get());
+    ContainerPlan plan = new ContainerPlan(owner, task, logDriver.get(), networks, mounts, written);
+    String image = task.service().task().container().image();
+    CreateContainerCmd command = plan.command(engine, image);
+    if (task.scope() != null) {
+      DockerHealthChecks.keepMinimumInterval(
+          command, engine.calls().inspectImageCmd(image).exec().getConfig());
+    }
+    if (engine.isPodman()) {
+      // With Podman, the agent runs health checks itself (see DockerContainer.followHealth).
+      command.withHealthcheck(DockerHealthChecks.none());
+    }
+    Map<String, ContainerNetwork> places = new LinkedHashMap<>();
+    networks.endpoints().forEach(each -> places.put(each.network(), place(each)));
+    try {
+      return create(command, places, task);
+    } catch (RuntimeException failure) {
+      throw EngineFailures.isOutage(failure) ? failure : EngineFailures.startFailed(failure);
+    }
+  }
+
+  /**
+   * Returns the content of the container's {@code resolv.conf}, or null if this node does not
+   * generate the file. The node does not generate it if the spec mounts its own file, or if the
+   * node cannot pass files to the container engine. In the second case, the engine generates a file
+   * that uses the DNS servers that this node would have listed.
+   */
+  private @Nullable String resolver(TaskContext task, Attachments networks) {
+    ContainerSpec spec = task.service().task().container();
+    boolean own =
+        spec.mounts().stream().anyMatch(mount -> mount.target().equals(ResolverFile.PATH));
+    return own || !files.isPossible()
+        ? null
+        : ResolverFile.of(
+                networks,
+                spec.dns(),
+                settings.get().options().resolverSettings(ResolvConf.settings()))
+            .orElse(null);
+  }
+
+  private String create(
+      CreateContainerCmd command, Map<String, ContainerNetwork> places, TaskContext task) {
+    try {
+      return containers.create(command, places);
+    } catch (ConflictException taken) {
+      InspectContainerResponse holder = containers.inspect(ContainerNames.of(task));
+      Map<String, String> labels =
+          Objects.requireNonNullElse(holder.getConfig().getLabels(), Map.of());
+      boolean ours =
+          ContainerLabels.task(owner, labels).filter(task.task().id()::equals).isPresent();
+      if (!ours) {
+        throw taken;
+      }
+      containers.remove(holder.getId());
+      return containers.create(command, places);
+    }
+  }
+
+  private static ContainerNetwork place(NetworkEndpoint endpoint) {
+    var ipam = new ContainerNetwork.Ipam().withIpv4Address(endpoint.address().toString());
+    if (endpoint.ipv6() != null) {
+      ipam.withIpv6Address(endpoint.ipv6().toString());
+    }
+    return new ContainerNetwork()
+        .withIpamConfig(ipam)
+        .withAliases(endpoint.aliases())
+        .withMacAddress(endpoint.linkAddress());
+  }
+
+  /**
+   * Returns the task that a container runs, or an empty result if the container is not a task of
+   * this node.
+   *
+   * <p>The labels are not sufficient, because {@code docker commit} and tools that clone containers
+   * copy them. The container must also have the task's name or be connected to an overlay network
+   * of the swarm.
+   */
+  Optional<TaskId> task(Container found) {
+    boolean hasPlaceOfTask =
+        StandaloneLabels.task(found.getLabels()) == null && StandaloneEndpoints.isOnOverlay(found);
+    return ContainerLabels.task(owner, found.getLabels())
+        .filter(
+            task ->
+                hasPlaceOfTask
+                    || Stream.of(found.getNames()).anyMatch(name -> name.endsWith("." + task)));
+  }
+
+  /**
+   * Returns the id of the standalone container that belongs to the given task. A standalone
+   * container is started directly on the engine, and a placeholder task represents it in the swarm.
+   * If several containers have the task's label, the oldest is returned, because the others are
+   * copies.
+   */
+  Optional<String> findStandaloneContainer(TaskId task) {
+    return all().stream()
+        .filter(
+            found -> task.equals(StandaloneLabels.task(found.getLabels())) && task(found).isEmpty())
+        .map(Container::getId)
+        .reduce((newer, older) -> older);
+  }
+
+  /**
+   * Searches the engine for a task's container. This is needed when the response to the create
+   * request was lost.
+   *
+   * @return the container's id, or an empty result if the container does not exist
+   */
+  Optional<String> find(TaskId task) {
+    return all().stream()
+        .filter(found -> task(found).filter(task::equals).isPresent())
+        .map(Container::getId)
+        .findFirst();
+  }
+}

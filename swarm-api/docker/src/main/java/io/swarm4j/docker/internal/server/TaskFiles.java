@@ -1,0 +1,241 @@
+package io.swarm4j.docker.internal.server;
+
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.docker.internal.client.EngineDescription;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.client.EngineSettings;
+import io.swarm4j.internal.Folders;
+import io.swarm4j.internal.OwnedFolders;
+import io.swarm4j.model.FileTarget;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.store.seal.FileErrors;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the secrets and configs of a node's containers as files in {@code /dev/shm}, from where
+ * the engine mounts them. Each combination of node and engine has its own directory, which no other
+ * user can enter. This class is thread-safe, and its methods block.
+ */
+public final class TaskFiles {
+  private static final String PURPOSE = "docker";
+
+  private final EngineAddress engine;
+  private final Path root;
+
+  /** The container engine's data directory, or null if this process cannot see it. */
+  private final @Nullable Path containers;
+
+  /**
+   * The directories of tasks adopted after a restart whose files are outside {@link #root}, for
+   * example in the shared directory that Swarm4J 0.2.0 used.
+   */
+  private final Map<TaskId, Path> elsewhere = new ConcurrentHashMap<>();
+
+  // Whether this process has marked the directory as its own. Guarded by this.
+  private boolean claimed;
+
+  public TaskFiles(EngineAddress engine, EngineDescription.Identity identity, String owner) {
+    this.engine = engine;
+    this.root = MemoryFolder.of(PURPOSE, owner, identity.id(), identity.root());
+    this.containers =
+        isPossible() && !identity.root().isEmpty() && Files.exists(Path.of(identity.root()))
+            ? Path.of(identity.root())
+            : null;
+  }
+
+  /**
+   * Remembers where the secret and config files of a container are stored, if they are outside the
+   * directory that this node uses now. Called when the node adopts an existing container. The
+   * location is taken from the source paths of the container's mounts.
+   */
+  void found(TaskId task, List<String> mountSources) {
+    Pattern own =
+        Pattern.compile(MemoryFolder.MEMORY + "/swarm4j-" + PURPOSE + "-[-0-9a-f]+/" + task + "/");
+    for (String source : mountSources) {
+      Matcher folder = own.matcher(source);
+      if (folder.lookingAt() && !Path.of(source).startsWith(root)) {
+        elsewhere.put(task, Path.of(folder.group()));
+      }
+    }
+  }
+
+  private Path folder(TaskId task) {
+    return elsewhere.getOrDefault(task, root.resolve(task.toString()));
+  }
+
+  /**
+   * Records that this process owns the directory of the task files, so that the directory can be
+   * cleaned up if the process is killed. The cleanup spares the directory as long as the container
+   * engine's data directory exists, so that the restarted node can use the files.
+   */
+  private synchronized void claim() {
+    if (!claimed && containers != null) {
+      OwnedFolders.claim(root, containers);
+      claimed = true;
+    }
+  }
+
+  /**
+   * Returns whether this node can pass files such as secrets to the container engine without
+   * writing them to disk. This requires a local engine and a directory in shared memory.
+   */
+  boolean isPossible() {
+    return MemoryFolder.isPossible(engine);
+  }
+
+  /**
+   * Writes a task's secrets, configs and {@code resolv.conf} to the task's directory.
+   *
+   * @param resolver the content of {@code resolv.conf}, or null if the engine generates that file
+   * @return the host files to mount, keyed by their path in the container
+   * @throws TaskFailure if the files cannot be written, or cannot be passed to the engine without
+   *     touching a disk
+   */
+  Map<String, Path> write(TaskContext context, @Nullable String resolver, EngineSettings settings) {
+    Map<String, Path> mounts = new LinkedHashMap<>();
+    if (context.files().isEmpty() && resolver == null) {
+      return mounts;
+    }
+    if (!isPossible()) {
+      throw EngineFailures.startFailed(
+          "secrets and configs require a container engine on this machine that is reached through a"
+              + " Unix socket, and the directory "
+              + MemoryFolder.MEMORY
+              + ", which only Linux has");
+    }
+    try {
+      MemoryFolder.create(root);
+      claim();
+      Path folder = root.resolve(context.task().id().toString());
+      LocalFiles.deleteTree(folder);
+      Folders.createPrivate(folder);
+      for (TaskFile file : context.files()) {
+        Path source = source(folder, file);
+        Folders.write(source, file.content().bytes(), settings.onMachine(file.target()));
+        mounts.put(file.path(), source);
+      }
+      if (resolver != null && !mounts.containsKey(ResolverFile.PATH)) {
+        FileTarget target = new FileTarget(ResolverFile.PATH, "0", "0", 0644);
+        Path source = folder.resolve("resolv.conf");
+        Folders.write(
+            source, resolver.getBytes(StandardCharsets.UTF_8), settings.onMachine(target));
+        mounts.put(ResolverFile.PATH, source);
+      }
+      return mounts;
+    } catch (IOException failure) {
+      throw new TaskFailure(
+          new Reason.StartFailed("secrets and configs: " + FileErrors.reason(failure, root)),
+          "secrets and configs cannot be written to "
+              + root
+              + ": "
+              + FileErrors.reason(failure, root),
+          failure);
+    }
+  }
+
+  /**
+   * Replaces the content of a running task's files. The files are overwritten in place, because the
+   * container has a bind mount of each file. A reader may therefore briefly see partial content.
+   */
+  void replace(TaskId task, List<TaskFile> news) throws IOException {
+    Path folder = folder(task);
+    for (TaskFile file : news) {
+      Folders.rewrite(source(folder, file), file.content().bytes());
+    }
+  }
+
+  private static Path source(Path folder, TaskFile file) {
+    return folder.resolve(URLEncoder.encode(file.path(), StandardCharsets.UTF_8));
+  }
+
+  /** Deletes a task's files. This method is idempotent. */
+  void delete(TaskId task) {
+    deleteFolder(folder(task));
+    Path former = elsewhere.remove(task);
+    if (former != null) {
+      deleteIfEmpty(former.resolve("..").normalize());
+    }
+  }
+
+  private static void deleteIfEmpty(Path folder) {
+    try {
+      Files.deleteIfExists(folder);
+    } catch (DirectoryNotEmptyException used) {
+      // Keeps the directory, because other tasks, possibly of another node, still use it.
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  /**
+   * Deletes the secret and config files of all tasks except the given ones. This method also
+   * deletes the directories that killed node processes have left on this machine. Such a directory
+   * is kept for as long as the data directory of that node's container engine exists.
+   */
+  void deleteAllBut(Set<TaskId> tasks) {
+    if (!isPossible()) {
+      return;
+    }
+    OwnedFolders.sweep(MemoryFolder.MEMORY);
+    Set<String> kept = Set.copyOf(tasks.stream().map(TaskId::toString).toList());
+    for (Path folder : folders()) {
+      if (!kept.contains(folder.getFileName().toString())) {
+        deleteFolder(folder);
+      }
+    }
+    elsewhere.keySet().stream().filter(task -> !tasks.contains(task)).forEach(this::delete);
+  }
+
+  /** Deletes the node's directory if it contains no task's files. */
+  void close() {
+    try {
+      if (folders().isEmpty()) {
+        OwnedFolders.delete(root);
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  private List<Path> folders() {
+    if (!Files.isDirectory(root)) {
+      return List.of();
+    }
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(root)) {
+      List<Path> found = new java.util.ArrayList<>();
+      entries.forEach(found::add);
+      return found;
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  private static void deleteFolder(Path folder) {
+    try {
+      LocalFiles.deleteTree(folder);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(
+          "secrets are left in " + folder + " because the directory could not be deleted", failure);
+    }
+  }
+}
