@@ -6,7 +6,8 @@ import java.util.TreeMap;
 /**
  * The labels that carry those settings of a compose file to {@link ContainerRuntimes} for which
  * specs have no field. The name of such a label is a prefix followed by the path of the compose
- * key, as in {@code io.swarm4j.engine.build.context}. All other runtimes ignore these labels.
+ * key, as in {@code io.swarm4j.engine.build.context}. The containers of tests read them as {@link
+ * EngineOptions}, and all other runtimes ignore these labels.
  *
  * @param values the settings by the path of their key
  */
@@ -37,5 +38,9 @@ public record EngineLabels(Map<String, String> values) {
   /** Returns the value of a key, or an empty string if the key is not set. */
   public String get(String key) {
     return values.getOrDefault(key, "");
+  }
+
+  boolean has(String key) {
+    return !get(key).isEmpty();
   }
 }

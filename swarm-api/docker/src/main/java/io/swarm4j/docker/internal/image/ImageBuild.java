@@ -10,7 +10,7 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineStream;
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.EngineLabels;
+import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Reason;
 import io.swarm4j.store.seal.FileErrors;
 import java.io.BufferedOutputStream;
@@ -48,7 +48,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
   /**
    * Builds and tags an image, and returns the beginning of its id. This method blocks.
    *
-   * @param settings the settings of the service
+   * @param platform the platform to build for, or an empty string for that of the engine
    * @param progress receives each line of the build's output
    * @throws TaskFailure if the build fails. The message ends with the last lines of the output
    */
@@ -56,22 +56,22 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
       EngineConnection engine,
       EngineImages images,
       String tag,
-      EngineLabels settings,
+      EngineOptions.Build build,
+      String platform,
       Consumer<String> progress)
       throws InterruptedException {
-    EngineLabels build = settings.under("build");
-    String context = build.get("context");
+    String context = build.context();
     ImageBuild result = new ImageBuild(progress);
     try (Closeables resources = new Closeables()) {
       BuildImageCmd command = engine.streams().buildImageCmd();
-      String name = build.values().getOrDefault("dockerfile", "Dockerfile");
+      String name = build.dockerfile();
       if (context.matches(".*://.*|git@.*")) {
         command
             .withRemote(URI.create(context.replaceFirst("^(git@[^:]+):", "ssh://$1/")))
             .withDockerfilePath(name);
       } else {
         Path file = Path.of(context).resolve(name);
-        String inline = build.get("dockerfile_inline");
+        String inline = build.dockerfileInline();
         String text = inline.isEmpty() ? new String(Files.readAllBytes(file), UTF_8) : inline;
         Path archive = Files.createTempFile("swarm4j-build-", ".tar");
         resources.own(() -> Files.delete(archive));
@@ -82,7 +82,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
             .withDockerfilePath(BuildContext.DOCKERFILE)
             .withBuildAuthConfigs(logins(images, text));
       }
-      configure(command.withTags(Set.of(tag)), build, settings.get("platform"));
+      configure(command.withTags(Set.of(tag)), build, platform);
       resources.own(command.exec(result)).await();
     } catch (IOException unreadable) {
       throw failure(
@@ -105,21 +105,21 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
     return logins;
   }
 
-  private static void configure(BuildImageCmd command, EngineLabels build, String platform) {
+  private static void configure(BuildImageCmd command, EngineOptions.Build build, String platform) {
     command
         .withRemove(true)
         .withForcerm(true)
-        .withLabels(build.under("labels").values())
-        .withNoCache(!build.get("no_cache").isEmpty());
-    build.under("args").values().forEach(command::withBuildArg);
-    if (!build.get("pull").isEmpty()) {
+        .withLabels(build.labels())
+        .withNoCache(build.noCache());
+    build.args().forEach(command::withBuildArg);
+    if (build.pull()) {
       command.withPull(true);
     }
-    if (!build.get("target").isEmpty()) {
-      command.withTarget(build.get("target"));
+    if (!build.target().isEmpty()) {
+      command.withTarget(build.target());
     }
-    if (!build.get("network").isEmpty()) {
-      command.withNetworkMode(build.get("network"));
+    if (!build.network().isEmpty()) {
+      command.withNetworkMode(build.network());
     }
     if (!platform.isEmpty()) {
       command.withPlatform(platform);

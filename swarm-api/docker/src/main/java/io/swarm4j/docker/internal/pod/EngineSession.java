@@ -12,7 +12,7 @@ import com.github.dockerjava.api.model.Volume;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerTools;
-import io.swarm4j.internal.EngineLabels;
+import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
 import java.io.IOException;
@@ -137,9 +137,9 @@ final class EngineSession implements AutoCloseable {
   /** Returns the name of the engine's network that stands for a network of the swarm. */
   String network(Network network) {
     // A tenant's labels are ignored, because they could name any network of the engine.
-    EngineLabels settings =
-        EngineLabels.in(network.scope().isEmpty() ? network.spec().labels() : Map.of());
-    String external = settings.get("external");
+    EngineOptions.OfNetwork settings =
+        EngineOptions.OfNetwork.of(network.scope().isEmpty() ? network.spec().labels() : Map.of());
+    String external = settings.external();
     return external.isEmpty()
         ? networks.computeIfAbsent(
             name(network.name() + "-" + network.id().toString().substring(0, 6)),
@@ -151,17 +151,20 @@ final class EngineSession implements AutoCloseable {
   String defaultNetwork(String scope) {
     return networks.computeIfAbsent(
         name(scope + "-unattached"),
-        name -> createNetwork(name, NetworkSpec.overlay("default"), new EngineLabels(Map.of())));
+        name ->
+            createNetwork(
+                name, NetworkSpec.overlay("default"), EngineOptions.OfNetwork.of(Map.of())));
   }
 
-  private String createNetwork(String name, NetworkSpec spec, EngineLabels settings) {
+  private String createNetwork(String name, NetworkSpec spec, EngineOptions.OfNetwork settings) {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
     request.put("Name", name).put("Internal", spec.internal()).put("EnableIPv6", false);
     labels().forEach(request.putObject("Labels")::put);
-    if (!settings.get("subnet").isEmpty()) {
+    if (!settings.subnet().isEmpty()) {
       ObjectNode pool = request.putObject("IPAM").putArray("Config").addObject();
-      Map.of("subnet", "Subnet", "gateway", "Gateway", "ip_range", "IPRange")
-          .forEach((key, field) -> pool.put(field, settings.values().get(key)));
+      pool.put("Subnet", settings.subnet())
+          .put("Gateway", settings.gateway())
+          .put("IPRange", settings.ipRange());
     }
     EngineConnection.Answer answer = engine.post("/networks/create", request);
     if (answer.status() >= 300) {

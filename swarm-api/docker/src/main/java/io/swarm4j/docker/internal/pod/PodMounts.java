@@ -72,7 +72,7 @@ final class PodMounts {
     }
     ContainerMounts.of(task).forEach(mount -> byTarget.put(folder(mount.target()), mount));
     Set<String> inMemory = new HashSet<>();
-    PodPlan.of(task).tmpfs().keySet().forEach(target -> inMemory.add(folder(target)));
+    PodPlan.of(task).settings().tmpfs().keySet().forEach(target -> inMemory.add(folder(target)));
     byTarget.keySet().removeAll(inMemory);
     byTarget.values().forEach(mount -> add(mount, disk));
     planFiles(Stream.concat(byTarget.keySet().stream(), inMemory.stream()).toList());

@@ -10,7 +10,7 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.container.ContainerPlan;
 import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.LogRotation;
-import io.swarm4j.internal.EngineLabels;
+import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.Network;
@@ -32,13 +32,13 @@ import java.util.stream.Stream;
  *
  * @param settings the keys of the compose file for which the spec has no field
  */
-record PodPlan(TaskContext task, EngineLabels settings) {
+record PodPlan(TaskContext task, EngineOptions settings) {
   private static final String SERVICE_MODE = "service:";
 
   /** A tenant's labels are ignored, because they would let it choose privileges. */
   static PodPlan of(TaskContext task) {
     return new PodPlan(
-        task, EngineLabels.in(task.scope() == null ? task.service().labels() : Map.of()));
+        task, EngineOptions.of(task.scope() == null ? task.service().labels() : Map.of()));
   }
 
   /**
@@ -46,7 +46,7 @@ record PodPlan(TaskContext task, EngineLabels settings) {
    */
   String networkMode() {
     Network builtIn = NetworkLookup.ofNode(task.task(), task.service());
-    return builtIn == null ? settings.get("network_mode") : builtIn.name();
+    return builtIn == null ? settings.networkMode() : builtIn.name();
   }
 
   /** Returns the service whose network namespace the task joins, or an empty string. */
@@ -54,11 +54,6 @@ record PodPlan(TaskContext task, EngineLabels settings) {
     return networkMode().startsWith(SERVICE_MODE)
         ? networkMode().substring(SERVICE_MODE.length())
         : "";
-  }
-
-  /** Returns the options of each entry of the key {@code tmpfs}, by its path. */
-  Map<String, String> tmpfs() {
-    return settings.under("tmpfs").values();
   }
 
   boolean needsHelper() {
@@ -97,8 +92,8 @@ record PodPlan(TaskContext task, EngineLabels settings) {
           names.addAll(List.of(name, "tasks." + name, task.task().slot() + "." + name));
         }
         ContainerNetwork place = new ContainerNetwork().withAliases(List.copyOf(names));
-        String key = EngineLabels.in(network.spec().labels()).get("key");
-        String fixed = settings.get("ipv4_address." + key);
+        String key = EngineOptions.OfNetwork.of(network.spec().labels()).key();
+        String fixed = settings.ipv4Addresses().getOrDefault(key, "");
         if (!fixed.isEmpty()) {
           place.withIpamConfig(new ContainerNetwork.Ipam().withIpv4Address(fixed));
         }
@@ -136,30 +131,28 @@ record PodPlan(TaskContext task, EngineLabels settings) {
     Map<String, String> labels = new LinkedHashMap<>(Objects.requireNonNull(command.getLabels()));
     labels.putAll(session.labels());
     HostConfig config = Objects.requireNonNull(command.withLabels(labels).getHostConfig());
-    applySettings(config.withTmpFs(tmpfs()));
-    if (!settings.get("entrypoint").isEmpty()) {
+    applySettings(config);
+    if (settings.clearsEntrypoint()) {
       command.withEntrypoint(""); // This removes the entrypoint of the image.
     }
     return command;
   }
 
   private void applySettings(HostConfig config) {
-    for (Map.Entry<String, String> setting : settings.values().entrySet()) {
-      String value = setting.getValue();
-      switch (setting.getKey()) {
-        case "shm_size" -> config.withShmSize(Long.valueOf(value));
-        case "mem_reservation" -> config.withMemoryReservation(Long.valueOf(value));
-        case "cpu_shares" -> config.withCpuShares(Integer.valueOf(value));
-        case "cpuset" -> config.withCpusetCpus(value);
-        case "cgroup" -> config.withCgroupnsMode(value);
-        case "runtime" -> config.withRuntime(value);
-        case "ipc" -> config.withIpcMode(value);
-        case "pid" -> config.withPidMode(value);
-        default -> {}
-      }
+    config
+        .withTmpFs(settings.tmpfs())
+        .withShmSize(settings.shmSize())
+        .withCpuShares(settings.cpuShares())
+        .withCpusetCpus(settings.cpuset())
+        .withCgroupnsMode(settings.cgroup())
+        .withRuntime(settings.runtime())
+        .withIpcMode(settings.ipc())
+        .withPidMode(settings.pid());
+    if (settings.memReservation() != null) {
+      config.withMemoryReservation(settings.memReservation());
     }
     List<String> options = new ArrayList<>(Objects.requireNonNull(config.getSecurityOpts()));
-    options.addAll(settings.under("security_opt").values().values());
+    options.addAll(settings.securityOpt());
     config.withSecurityOpts(options);
   }
 
@@ -189,7 +182,7 @@ record PodPlan(TaskContext task, EngineLabels settings) {
       config.withCapAdd(Capability.NET_ADMIN).withDevices(Device.parse("/dev/net/tun"));
     }
     config.withSysctls(sysctls);
-    return helper.withHostName(hostname()).withDomainName(settings.get("domainname"));
+    return helper.withHostName(hostname()).withDomainName(settings.domainname());
   }
 
   /**

@@ -116,7 +116,7 @@ final class Pods {
   private static boolean cannotOverlap(TaskContext task, InspectImageResponse image) {
     // Under Compose's meaning, the anonymous volumes belong to the slot too.
     boolean keepsDisk = ComposeProject.includes(task.service());
-    return !PodPlan.of(task).settings().under("ipv4_address").values().isEmpty()
+    return !PodPlan.of(task).settings().ipv4Addresses().isEmpty()
         || (keepsDisk && !PodMounts.volumesOf(image).isEmpty())
         || task.service().task().container().mounts().stream()
             .filter(mount -> !mount.readOnly() && mount.type() != Mount.MountType.TMPFS)

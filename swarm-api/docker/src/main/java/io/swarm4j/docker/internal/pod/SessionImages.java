@@ -6,7 +6,7 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.image.ImageBuild;
 import io.swarm4j.docker.internal.image.ImageStore;
-import io.swarm4j.internal.EngineLabels;
+import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
@@ -40,7 +40,8 @@ final class SessionImages {
   private final ContainerTools tools;
   private final Map<Wanted, Obtained> images = new ConcurrentHashMap<>();
 
-  private record Wanted(String image, String platform, String policy, EngineLabels build) {}
+  private record Wanted(
+      String image, String platform, String policy, EngineOptions.@Nullable Build build) {}
 
   /** The result for one image. Its lock lets concurrent callers share a pull or build. */
   private static final class Obtained {
@@ -59,7 +60,7 @@ final class SessionImages {
   /** Returns the id of the image of helper containers. */
   String helper() throws InterruptedException {
     try {
-      return id(obtain(helperName(), new EngineLabels(Map.of()), null));
+      return id(obtain(helperName(), EngineOptions.of(Map.of()), null));
     } catch (TaskFailure missing) {
       throw new UnavailableException(
           "the helper " + missing.getMessage() + "; " + CHOOSE_HELPER, missing);
@@ -71,7 +72,7 @@ final class SessionImages {
   }
 
   static boolean isBuilt(ServiceSpec service) {
-    return !EngineLabels.in(service.labels()).get("build.context").isEmpty();
+    return EngineOptions.of(service.labels()).build() != null;
   }
 
   /**
@@ -81,10 +82,8 @@ final class SessionImages {
    */
   InspectImageResponse of(ServiceSpec service) throws InterruptedException {
     String name = service.task().container().image();
-    EngineLabels settings = EngineLabels.in(service.labels());
-    Wanted wanted =
-        new Wanted(
-            name, settings.get("platform"), settings.get("pull_policy"), settings.under("build"));
+    EngineOptions settings = EngineOptions.of(service.labels());
+    Wanted wanted = new Wanted(name, settings.platform(), settings.pullPolicy(), settings.build());
     Obtained obtained = images.computeIfAbsent(wanted, first -> new Obtained());
     synchronized (obtained) {
       if (obtained.image == null) {
@@ -94,22 +93,27 @@ final class SessionImages {
     }
   }
 
-  private InspectImageResponse obtain(String name, EngineLabels settings, @Nullable Payload login)
+  private InspectImageResponse obtain(String name, EngineOptions settings, @Nullable Payload login)
       throws InterruptedException {
-    String policy = settings.get("pull_policy");
-    String platform = settings.get("platform");
-    boolean builds = !settings.get("build.context").isEmpty();
+    String policy = settings.pullPolicy();
+    String platform = settings.platform();
+    EngineOptions.Build build = settings.build();
     Optional<InspectImageResponse> present =
         tools.images().find(name).filter(image -> runsOn(image, platform));
-    if (present.isPresent() && !policy.equals(builds ? "build" : "always")) {
+    if (present.isPresent() && !policy.equals(build != null ? "build" : "always")) {
       return present.get();
     }
     String found = name;
-    try (Progress progress = new Progress((builds ? "building " : "pulling ") + name)) {
-      if (builds) {
+    try (Progress progress = new Progress((build != null ? "building " : "pulling ") + name)) {
+      if (build != null) {
         found =
             ImageBuild.run(
-                tools.engine(), tools.images(), name, settings, line -> progress.latest = line);
+                tools.engine(),
+                tools.images(),
+                name,
+                build,
+                platform,
+                line -> progress.latest = line);
       } else if (policy.equals("never")) {
         throw missing(name, "pull_policy is never, so load the image into the engine first");
       } else {

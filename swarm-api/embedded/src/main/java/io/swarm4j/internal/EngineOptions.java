@@ -1,0 +1,107 @@
+package io.swarm4j.internal;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a compose file's service for which specs have no field. They are stored in {@link
+ * EngineLabels}, and only this record parses them. A component has the name of its compose key. A
+ * setting that the file omits is empty, false or null.
+ *
+ * @param clearsEntrypoint whether the file removes the entrypoint of the image
+ * @param tmpfs the mount options by path
+ * @param ipv4Addresses the fixed addresses by the {@linkplain OfNetwork#key key} of their network
+ */
+public record EngineOptions(
+    String platform,
+    String pullPolicy,
+    @Nullable Build build,
+    String networkMode,
+    String domainname,
+    Map<String, String> ipv4Addresses,
+    Map<String, String> tmpfs,
+    boolean clearsEntrypoint,
+    List<String> securityOpt,
+    @Nullable Long shmSize,
+    @Nullable Long memReservation,
+    @Nullable Integer cpuShares,
+    @Nullable String cpuset,
+    @Nullable String cgroup,
+    @Nullable String runtime,
+    @Nullable String ipc,
+    @Nullable String pid) {
+
+  /** Parses the labels of a service. */
+  public static EngineOptions of(Map<String, String> serviceLabels) {
+    EngineLabels labels = EngineLabels.in(serviceLabels);
+    Map<String, String> values = labels.values();
+    return new EngineOptions(
+        labels.get("platform"),
+        labels.get("pull_policy"),
+        labels.has("build.context") ? Build.of(labels.under("build")) : null,
+        labels.get("network_mode"),
+        labels.get("domainname"),
+        labels.under("ipv4_address").values(),
+        labels.under("tmpfs").values(),
+        labels.has("entrypoint"),
+        List.copyOf(labels.under("security_opt").values().values()),
+        labels.has("shm_size") ? Long.valueOf(labels.get("shm_size")) : null,
+        labels.has("mem_reservation") ? Long.valueOf(labels.get("mem_reservation")) : null,
+        labels.has("cpu_shares") ? Integer.valueOf(labels.get("cpu_shares")) : null,
+        values.get("cpuset"),
+        values.get("cgroup"),
+        values.get("runtime"),
+        values.get("ipc"),
+        values.get("pid"));
+  }
+
+  /** The {@code build} section of a service. */
+  public record Build(
+      String context,
+      String dockerfile,
+      String dockerfileInline,
+      String target,
+      String network,
+      Map<String, String> args,
+      Map<String, String> labels,
+      boolean noCache,
+      boolean pull) {
+    private static Build of(EngineLabels build) {
+      return new Build(
+          build.get("context"),
+          build.values().getOrDefault("dockerfile", "Dockerfile"),
+          build.get("dockerfile_inline"),
+          build.get("target"),
+          build.get("network"),
+          build.under("args").values(),
+          build.under("labels").values(),
+          build.has("no_cache"),
+          build.has("pull"));
+    }
+  }
+
+  /**
+   * The settings of a compose file's network.
+   *
+   * @param key the network's key in the file
+   * @param external the name of the engine's network that this network stands for
+   */
+  public record OfNetwork(
+      String key,
+      String external,
+      String subnet,
+      @Nullable String gateway,
+      @Nullable String ipRange) {
+    /** Parses the labels of a network. */
+    public static OfNetwork of(Map<String, String> networkLabels) {
+      EngineLabels labels = EngineLabels.in(networkLabels);
+      return new OfNetwork(
+          labels.get("key"),
+          labels.get("external"),
+          labels.get("subnet"),
+          labels.values().get("gateway"),
+          labels.values().get("ip_range"));
+    }
+  }
+}
