@@ -35,6 +35,12 @@ class ArchitectureTest {
         Rules.noCyclesInCore(),
         Rules.hostIsInNoCycle(),
         Rules.noCyclesInNode(),
+        Rules.dockerPackageUsesOnly("client"),
+        Rules.dockerPackageUsesOnly("image", "client"),
+        Rules.dockerPackageUsesOnly("container", "client", "image"),
+        Rules.dockerPackageUsesOnly("kernel", "client", "container"),
+        Rules.dockerPackageUsesOnly("server", "client", "image", "container", "kernel"),
+        Rules.dockerPackageUsesOnly("pod", "client", "image", "container"),
         Rules.packagesDoNotUse(
             packages("store"), packages("orchestrator", "dispatcher", "agent", "sim")),
         Rules.packagesDoNotUse(packages("orchestrator"), packages("dispatcher", "agent", "sim")),

@@ -115,6 +115,24 @@ final class Rules {
     return slices().assignedFrom(new NodePackages()).should().beFreeOfCycles();
   }
 
+  /**
+   * Limits what an internal package of swarm-docker uses of that module. Besides the given
+   * packages, it may use the public settings, but not the public classes that assemble the
+   * packages.
+   */
+  static ArchRule dockerPackageUsesOnly(String user, String... used) {
+    String packages = "internal\\.(" + user + "|" + String.join("|", used) + ")\\.";
+    String settings =
+        "AdmissionPolicy|ContainerNetworking|EngineAddress|PullPolicy|RegistryCredentials";
+    return noClasses()
+        .that()
+        .resideInAPackage("io.swarm4j.docker.internal." + user)
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching("io\\.swarm4j\\.docker\\.(?!" + packages + "|" + settings + ").*")
+        .because("see the packages of the Docker module in docs/contributors/architecture.md");
+  }
+
   static ArchRule timeThreadsAndChanceComeFromOnePackage() {
     return classes()
         .that()
