@@ -52,6 +52,10 @@ public record Premise(Key key, long version) {
    * Identifies what a transaction has read, which is either one stored object or the list of all
    * application records of one kind.
    *
+   * <p>Unlike a {@link io.swarm4j.store.internal.ReadKey}, this key names what the application
+   * asked for, and is part of the fingerprint of a request. Released managers exchange both types,
+   * so neither can replace the other.
+   *
    * @param kind the kind of the record or list of records, or an empty string for any other object
    */
   public record Key(Type type, String scope, String kind, String name) {
