@@ -58,14 +58,12 @@ class PublicTypesTest {
 
     Set<String> now = qualified(lines);
     Set<String> listed = qualified(Files.readAllLines(LIST));
-    List<String> differences = new ArrayList<>();
-    now.stream()
-        .filter(each -> !listed.contains(each))
-        .forEach(each -> differences.add("+ " + each));
-    listed.stream()
-        .filter(each -> !now.contains(each))
-        .forEach(each -> differences.add("- " + each));
-    assertThat(differences)
+    assertThat(listed.stream().filter(each -> !now.contains(each)))
+        .as(
+            "Restore these types and members, because programs may use them. A record that has gained a component needs its former constructor. Only if they were never released, delete their lines from %s",
+            LIST)
+        .isEmpty();
+    assertThat(now.stream().filter(each -> !listed.contains(each)))
         .as(
             "Make what is new package-private, or move it to a package named internal. If users"
                 + " need it, commit the new list with it:%ncp %s %s%n",

@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.swarm4j.fields.Components.Place;
+import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
@@ -42,6 +43,10 @@ class SpecFieldsTest {
               location -> !location.contains("/test-classes/") && !location.contains("-tests.jar"))
           .importPackages(
               "io.swarm4j.model", "io.swarm4j.agent", "io.swarm4j.docker", "io.swarm4j.process");
+
+  /** The settings that restrict a task. A runtime must apply or refuse them. */
+  private static final String RESTRICTIONS =
+      "Privileges\\..*|Mount\\.(readOnly|subpath|options)|ContainerSpec\\.(user|groups|readOnly|privileges)";
 
   @Test
   void everyComponentHasASampleValue() throws IOException {
@@ -109,13 +114,10 @@ class SpecFieldsTest {
     for (Class<?> type : List.of(ContainerSpec.class, ResourceRequirements.class)) {
       Stream.of(type.getRecordComponents()).map(Components::key).forEach(settings::add);
     }
-    Set<String> read = new HashSet<>();
-    for (JavaClass type : CODE.getPackage("io.swarm4j." + runtime).getClassesInPackageTree()) {
-      type.getCodeUnits().forEach(code -> collectReads(code, read, new HashSet<>()));
-    }
+    Set<String> read = readsOf(classesIn(runtime));
     if (runtime.equals("docker")) {
-      // The other runtimes refuse or ignore these records as a whole.
-      for (Class<?> type : List.of(Privileges.class, Mount.class, ContainerSpec.DnsConfig.class)) {
+      // The other runtimes refuse or ignore privileges and DNS settings as a whole.
+      for (Class<?> type : List.of(Privileges.class, ContainerSpec.DnsConfig.class)) {
         settings.addAll(Components.below(type).keySet());
       }
     }
@@ -127,6 +129,72 @@ class SpecFieldsTest {
         "apply these settings in io.swarm4j." + runtime + ", or refuse them");
   }
 
+  /**
+   * Each of these classes translates or accepts a mount field by field, so it would silently drop a
+   * new field.
+   */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "docker.internal.container.ContainerMounts",
+        "docker.internal.container.LegacyBinds",
+        "docker.internal.container.PodmanMounts",
+        "process.UnsupportedSettings"
+      })
+  void eachWayToMountReadsEverySettingOfAMount(String name) throws IOException {
+    JavaClass way = CODE.get("io.swarm4j." + name);
+    assertHandledOrExcepted(
+        way.getSimpleName(),
+        Components.below(Mount.class).keySet(),
+        readsOf(Set.of(way)),
+        "apply these settings in " + way.getName() + ", or refuse them");
+  }
+
+  @Test
+  void noOtherClassBuildsMountsForTheEngine() {
+    assertThat(
+            classesIn("docker").stream()
+                .flatMap(type -> type.getConstructorCallsFromSelf().stream())
+                .filter(
+                    call ->
+                        call.getTargetOwner()
+                            .getName()
+                            .matches("com.github.dockerjava.api.model.(Mount|Bind)"))
+                .map(call -> call.getOriginOwner().getSimpleName()))
+        .as("use ContainerMounts.applyTo, or add the class to the ways to mount in this test")
+        .containsOnly("ContainerMounts", "LegacyBinds");
+  }
+
+  @Test
+  void containersOfTestsReadEveryOptionOfTheEngine() throws IOException {
+    assertHandledOrExcepted(
+        "engine-options",
+        Components.below(EngineOptions.class, EngineOptions.OfNetwork.class).keySet(),
+        readsOf(classesIn("docker")),
+        "apply these options in io.swarm4j.docker.internal.pod");
+  }
+
+  /** Java code is exempt, because it runs in the application's process, which nothing isolates. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"docker", "process", "ContainerMounts", "LegacyBinds", "UnsupportedSettings"})
+  void aSettingThatRestrictsATaskHasNoException(String place) throws IOException {
+    assertThat(exceptions(place))
+        .as("apply or refuse these settings")
+        .noneMatch(key -> key.matches(RESTRICTIONS));
+  }
+
+  private static Set<JavaClass> classesIn(String runtime) {
+    return CODE.getPackage("io.swarm4j." + runtime).getClassesInPackageTree();
+  }
+
+  private static Set<String> readsOf(Set<JavaClass> types) {
+    Set<String> read = new HashSet<>();
+    types.forEach(
+        type -> type.getCodeUnits().forEach(code -> collectReads(code, read, new HashSet<>())));
+    return read;
+  }
+
   /** Collects the components that the code reads, also through the model's convenience methods. */
   private static void collectReads(JavaCodeUnit code, Set<String> read, Set<JavaCodeUnit> seen) {
     if (!seen.add(code)) {
@@ -136,7 +204,9 @@ class SpecFieldsTest {
       JavaClass owner = access.getTargetOwner();
       String name = access.getName();
       boolean copies = name.startsWith("with") || owner.getName().contains("Builder");
-      if (owner.getPackageName().equals("io.swarm4j.model") && !copies) {
+      if (owner.getName().startsWith(EngineOptions.class.getName())) {
+        read.add(owner.getSimpleName() + "." + name);
+      } else if (owner.getPackageName().equals("io.swarm4j.model") && !copies) {
         read.add(owner.getSimpleName() + "." + name);
         access
             .getTarget()

@@ -65,6 +65,21 @@ final class UnsupportedSettings {
                   + " the host's file system");
     }
     check.orThrow();
+    spec.mounts().forEach(mount -> warnOfIgnoredRestrictions(task, mount, program));
+  }
+
+  /**
+   * Warns instead of refusing the task, because earlier versions have run such tasks. Programs
+   * stand in for containers whose files are routinely mounted read-only, so they get no warning for
+   * that.
+   */
+  private static void warnOfIgnoredRestrictions(TaskContext task, Mount mount, boolean program) {
+    if ((mount.readOnly() && !program) || !mount.options().isEmpty()) {
+      LOG.warn(
+          "task={} runs as a process, so its mount at {} is writable and has no mount options; run it as a container if it needs these restrictions",
+          task.name(),
+          mount.target());
+    }
   }
 
   /** Warns instead of refusing the task, because earlier versions have run such tasks. */

@@ -11,13 +11,20 @@ import org.junit.jupiter.api.Test;
 class RestrictedFieldsTest {
   @Test
   void everyComponentOfEverySpecHasADecision() {
-    assertThat(RestrictedFields.RULES.decided())
+    List<String> components =
+        FieldRules.paths().values().stream()
+            .flatMap(List::stream)
+            .map(FieldRules::key)
+            .distinct()
+            .toList();
+    var decided = RestrictedFields.RULES.decided();
+
+    assertThat(components.stream().filter(key -> !decided.contains(key)))
         .as("each component needs a rule in RestrictedFields; open it only if it is harmless")
-        .hasSameElementsAs(
-            FieldRules.paths().values().stream()
-                .flatMap(List::stream)
-                .map(FieldRules::key)
-                .toList());
+        .isEmpty();
+    assertThat(decided.stream().filter(key -> !components.contains(key)))
+        .as("remove the rules of components that do not exist")
+        .isEmpty();
   }
 
   @Test
