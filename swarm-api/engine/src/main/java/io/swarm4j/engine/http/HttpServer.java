@@ -204,18 +204,15 @@ public final class HttpServer implements AutoCloseable {
         channel.remoteAddress() instanceof InetSocketAddress remote
             ? remote.getAddress().getHostAddress()
             : "local";
+    Runnable closer =
+        () -> {
+          var unused = channel.close();
+        };
     ClientConnections.Connection share =
-        budgeted
-            .connections()
-            .accept(
-                address,
-                () -> {
-                  var unused = channel.close();
-                });
+        channel instanceof UnixChannel
+            ? budgeted.connections().acceptOperator(closer)
+            : budgeted.connections().accept(address, closer);
     channel.closeFuture().addListener(closed -> share.closed());
-    if (channel instanceof UnixChannel) {
-      share.belongsToOperator();
-    }
     return share;
   }
 

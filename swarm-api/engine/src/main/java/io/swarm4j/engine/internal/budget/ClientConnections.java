@@ -72,6 +72,11 @@ public final class ClientConnections {
     return accepted;
   }
 
+  /** Registers a connection that is known to be an operator's, and therefore displaces no other. */
+  public Connection acceptOperator(Runnable closer) {
+    return new Connection(closer);
+  }
+
   /**
    * Selects the connection to close. This is the connection that has been idle the longest or, if
    * all are busy, the one whose request arrived last.

@@ -105,4 +105,16 @@ class ClientConnectionsTest {
     connection.idle();
     return connection;
   }
+
+  @Test
+  void anOperatorWhoConnectsAtTheLimitDisplacesNoOtherConnection() {
+    IntStream.range(0, 4).forEach(i -> open("acme", i));
+    IntStream.range(0, 4).forEach(i -> open("bolt", i));
+
+    connections.acceptOperator(() -> closed.add("operator"));
+    assertThat(closed).isEmpty();
+
+    connections.accept("10.0.0.2", () -> closed.add("unknown"));
+    assertThat(closed).hasSize(1);
+  }
 }
