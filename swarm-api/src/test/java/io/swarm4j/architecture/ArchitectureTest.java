@@ -8,6 +8,7 @@ import static io.swarm4j.architecture.Modules.all;
 import static io.swarm4j.architecture.Modules.packages;
 
 import com.tngtech.archunit.lang.ArchRule;
+import io.swarm4j.time.internal.Times;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +95,12 @@ class ArchitectureTest {
 
         // Determinism, and respect for the host JVM
         Rules.timeThreadsAndChanceComeFromOnePackage(),
+        noClasses()
+            .that()
+            .resideOutsideOfPackages(packages("docker"))
+            .should()
+            .callMethod(Times.class, "sleep", long.class)
+            .because("all other code must also run on virtual time"),
         Rules.engineLeavesTheJvmToItsHost());
   }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.Timer;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 
 /**
@@ -67,6 +68,7 @@ final class Forbidden {
                 && (isListed(target, METHODS)
                     || CLASSES.contains(target.getOwner().getName())
                     || asksForTime(target)
+                    || awaitsNewLatch(access)
                     || makesThreadsOrChance(target)
                     || runsOnTheCommonPool(target)));
   }
@@ -89,6 +91,17 @@ final class Forbidden {
             entry ->
                 entry.getValue().contains(target.getName())
                     && target.getOwner().isAssignableTo(entry.getKey()));
+  }
+
+  /** Detects {@code new CountDownLatch(1).await(…)}, which is a sleep. */
+  private static boolean awaitsNewLatch(JavaAccess<?> access) {
+    return access.getName().equals("await")
+        && access.getTargetOwner().isEquivalentTo(CountDownLatch.class)
+        && access.getOrigin().getConstructorCallsFromSelf().stream()
+            .anyMatch(
+                call ->
+                    call.getTargetOwner().equals(access.getTargetOwner())
+                        && call.getLineNumber() == access.getLineNumber());
   }
 
   private static boolean asksForTime(CodeUnitAccessTarget target) {

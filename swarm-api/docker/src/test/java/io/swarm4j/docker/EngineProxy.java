@@ -20,11 +20,11 @@ import java.util.function.Function;
  * A proxy in front of a Docker Engine's socket that injects faults into individual requests. It
  * forces one request per connection, so that it sees every request.
  */
-final class EngineProxy implements AutoCloseable {
+public final class EngineProxy implements AutoCloseable {
   private static final int HALF_ANSWER = 150;
 
   /** What the proxy does with a request. */
-  sealed interface Fate {
+  public sealed interface Fate {
     /** Forwards the request and its response unchanged. */
     Fate PASS = new Pass();
 
@@ -65,7 +65,7 @@ final class EngineProxy implements AutoCloseable {
   private volatile Function<String, Fate> rule = request -> Fate.PASS;
 
   /** Listens on {@code socket}, and forwards requests to the socket {@code engine}. */
-  EngineProxy(Path socket, Path engine) throws IOException {
+  public EngineProxy(Path socket, Path engine) throws IOException {
     this.socket = socket;
     this.engine = engine;
     this.server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -73,7 +73,7 @@ final class EngineProxy implements AutoCloseable {
     daemon(this::accept);
   }
 
-  EngineAddress address() {
+  public EngineAddress address() {
     return EngineAddress.of("unix://" + socket);
   }
 
@@ -81,7 +81,7 @@ final class EngineProxy implements AutoCloseable {
    * Sets the rule that maps each request line, such as {@code POST
    * /v1.41/containers/create?name=a}, to its fate.
    */
-  void rule(Function<String, Fate> newRule) {
+  public void rule(Function<String, Fate> newRule) {
     rule = newRule;
   }
 

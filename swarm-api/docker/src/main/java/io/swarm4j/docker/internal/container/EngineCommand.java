@@ -13,14 +13,13 @@ import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.HijackedStream;
 import io.swarm4j.docker.internal.client.Transports;
 import io.swarm4j.model.Reason;
+import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -177,13 +176,9 @@ final class EngineCommand implements Interaction {
       if (!Boolean.TRUE.equals(state.isRunning()) && state.getExitCodeLong() != null) {
         return state.getExitCodeLong().intValue();
       }
-      pause();
+      Times.sleep(SETTLE_MILLIS);
     }
     return CANNOT_RUN;
-  }
-
-  private static void pause() throws InterruptedException {
-    new CountDownLatch(1).await(SETTLE_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /**

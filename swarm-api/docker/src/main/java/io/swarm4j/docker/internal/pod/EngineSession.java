@@ -12,6 +12,7 @@ import com.github.dockerjava.api.model.Volume;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
@@ -78,7 +79,12 @@ final class EngineSession implements AutoCloseable {
                 .withVolumes(new Volume(FILES)),
             Map.of());
     this.anchor = tools.work().call(() -> HelperContainer.start(tools, anchorId));
-    removeDeadSessions();
+    try {
+      removeDeadSessions();
+    } catch (RuntimeException failure) {
+      Closeables.undoAfter(failure, this::close);
+      throw failure;
+    }
   }
 
   /** Waits until the anchor runs, which shows that the helper image works. */

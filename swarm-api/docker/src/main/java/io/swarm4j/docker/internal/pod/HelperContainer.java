@@ -17,6 +17,7 @@ import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.internal.PacketFaults.Connection;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.TaskSpec.LogDriver;
+import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -25,13 +26,14 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -62,6 +64,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   private final Map<Integer, Consumer<Frame>> receivers = new ConcurrentHashMap<>();
   private final Map<Integer, Tunnel> tunnels = new ConcurrentHashMap<>();
   private final Map<Integer, Acceptor> acceptors = new ConcurrentHashMap<>();
+  private final Set<Integer> listening = new HashSet<>();
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private volatile Map<String, Ip> addresses = Map.of();
   private volatile Consumer<byte[]> packets = packet -> {};
@@ -276,7 +279,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   void drain() {
     try {
       for (int i = 0; i < DRAIN_POLLS && !tunnels.isEmpty() && !ended.isDone(); i++) {
-        new CountDownLatch(1).await(DRAIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        Times.sleep(DRAIN_POLL_MILLIS);
       }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
@@ -285,8 +288,10 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
 
   /** Makes the helper accept TCP connections, unless it does so already. This method blocks. */
   synchronized void listen(int port, Acceptor acceptor) throws IOException {
-    if (acceptors.putIfAbsent(port, acceptor) == null) {
+    if (!listening.contains(port)) {
+      acceptors.put(port, acceptor);
       ask("listen " + port);
+      listening.add(port);
     }
   }
 

@@ -53,6 +53,7 @@ import org.slf4j.LoggerFactory;
 final class PodRuntimes implements ContainerRuntimes {
   private static final Logger LOG = LoggerFactory.getLogger(PodRuntimes.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
 
   private final Time time;
@@ -157,7 +158,7 @@ final class PodRuntimes implements ContainerRuntimes {
       return;
     }
     View view = own.views().get();
-    if (view.revision() == handled) {
+    if (view.revision() == handled && !own.fronts().hasLostFront()) {
       own.tools().loop().schedule(POLL_INTERVAL, () -> follow(handled));
       return;
     }
@@ -173,8 +174,10 @@ final class PodRuntimes implements ContainerRuntimes {
         (done, failure) -> {
           if (failure != null && !own.pods().isClosing()) {
             LOG.warn("containers may be unable to reach the programs of the swarm", failure);
+            own.tools().loop().schedule(RETRY_INTERVAL, () -> follow(-1));
+          } else {
+            own.tools().loop().schedule(POLL_INTERVAL, () -> follow(view.revision()));
           }
-          own.tools().loop().schedule(POLL_INTERVAL, () -> follow(view.revision()));
         });
   }
 

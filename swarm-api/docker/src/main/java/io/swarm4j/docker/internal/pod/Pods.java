@@ -2,6 +2,7 @@ package io.swarm4j.docker.internal.pod;
 
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.HostConfig;
 import io.swarm4j.agent.TaskContext;
@@ -19,12 +20,11 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
+import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -157,25 +157,31 @@ final class Pods {
 
   private Pod.Namespace newNamespace(PodPlan plan, HostConfig ofTask) throws IOException {
     Map<String, ContainerNetwork> endpoints = plan.endpoints(session, views.get());
-    String name = plan.task().name();
-    HelperContainer helper;
-    try {
-      helper =
-          session.start(plan.configure(session.helper(name), ofTask, faults != null), endpoints);
-    } catch (RuntimeException refused) {
-      if (faults == null) {
-        throw refused;
-      }
-      // The test may not need network faults. If it injects one, that call fails.
-      LOG.debug("the helper of task={} cannot get privileges", name, refused);
-      helper = session.start(plan.configure(session.helper(name), ofTask, false), endpoints);
-    }
+    HelperContainer helper = startHelper(plan, ofTask, endpoints);
     return new Pod.Namespace(
         helper,
         new PortBridge(
             helper,
             tools.work(),
             KafkaAddresses.replacementsFor(plan.task().service(), views.get())));
+  }
+
+  /**
+   * Starts a helper, with the privileges for network faults if the engine grants them. Engines word
+   * that refusal in many ways, so it is recognized by being repeated. A test without those
+   * privileges fails only when it injects a network fault.
+   */
+  private HelperContainer startHelper(
+      PodPlan plan, HostConfig ofTask, Map<String, ContainerNetwork> endpoints) throws IOException {
+    String name = plan.task().name();
+    for (int attempt = 0; faults != null && attempt < 2; attempt++) {
+      try {
+        return session.start(plan.configure(session.helper(name), ofTask, true), endpoints);
+      } catch (DockerException refused) {
+        LOG.debug("the engine has refused a helper with privileges for task={}", name, refused);
+      }
+    }
+    return session.start(plan.configure(session.helper(name), ofTask, false), endpoints);
   }
 
   /**
@@ -198,7 +204,7 @@ final class Pods {
           return pod.namespace();
         }
       }
-      new CountDownLatch(1).await(OWNER_POLL_MILLIS, TimeUnit.MILLISECONDS);
+      Times.sleep(OWNER_POLL_MILLIS);
     }
     throw EngineFailures.startFailed(
         "network_mode names the service "
@@ -252,14 +258,29 @@ final class Pods {
     for (Map.Entry<SlotId, Slot> entry : slots.entrySet()) {
       Slot slot = entry.getValue();
       Pod pod = slot.pod;
-      if (pod != null && pod.user() == null && isAbandoned(entry.getKey(), view)) {
-        synchronized (slot) {
-          if (pod.user() == null) {
-            retire(pod);
-          }
-        }
+      if ((pod == null || pod.user() == null) && isAbandoned(entry.getKey(), view)) {
+        retireSlot(entry.getKey(), slot, view);
       }
     }
+  }
+
+  private void retireSlot(SlotId id, Slot slot, View view) {
+    synchronized (slot) {
+      Pod pod = slot.pod;
+      if (pod != null && pod.user() != null) {
+        return;
+      } else if (pod != null) {
+        retire(pod);
+      }
+      // The slot of an existing service stays, because it may get a task again that needs its disk.
+      if (view.service(id.service()) == null) {
+        slots.remove(id, slot);
+      }
+    }
+  }
+
+  int slotCount() {
+    return slots.size();
   }
 
   private static boolean isAbandoned(SlotId slot, View view) {

@@ -5,6 +5,7 @@ import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.PacketFaults.Connection;
 import io.swarm4j.model.Ip;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -12,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channel;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -35,6 +37,7 @@ final class PortBridge {
   private static final int MAX_DATAGRAM = 65_535;
   private static final int MAX_FLOWS = 256;
   private static final int BIND_ATTEMPTS = 20;
+  private static final long RETRY_MILLIS = 100;
   private static final int FIRST_EPHEMERAL_PORT = 32_768;
   private static final InetAddress LOCALHOST = Ip.v4(127, 0, 0, 1).toInetAddress();
 
@@ -117,7 +120,7 @@ final class PortBridge {
         continue;
       }
       localPorts.put(port, streams.socket().getLocalPort());
-      work.execute(() -> accept(streams, port));
+      work.execute(() -> repeatWhileOpen(streams, () -> accept(streams, port)));
       work.execute(() -> forward(datagrams, port));
     }
     return new InetSocketAddress(LOCALHOST, Objects.requireNonNull(localPorts.get(port)));
@@ -133,37 +136,51 @@ final class PortBridge {
     return new InetSocketAddress(bound.getOrDefault(port, own), port);
   }
 
-  private void accept(ServerSocketChannel listener, int port) {
+  /**
+   * Repeats a step until its channel is closed. Other failures, such as too many open files, are
+   * temporary.
+   */
+  static void repeatWhileOpen(Channel channel, Step step) {
     try {
-      while (true) {
-        SocketChannel client = listener.accept();
-        work.execute(() -> helper.connect(client, target(port), new KafkaAddresses(advertised)));
+      while (channel.isOpen()) {
+        try {
+          step.run();
+        } catch (IOException failure) {
+          Times.sleep(channel.isOpen() ? RETRY_MILLIS : 0);
+        }
       }
-    } catch (IOException closed) {
-      // The helper has exited.
+    } catch (InterruptedException closing) {
+      Thread.currentThread().interrupt();
     }
+  }
+
+  interface Step {
+    void run() throws IOException;
+  }
+
+  private void accept(ServerSocketChannel listener, int port) throws IOException {
+    SocketChannel client = listener.accept();
+    work.execute(() -> helper.connect(client, target(port), new KafkaAddresses(advertised)));
   }
 
   private void forward(DatagramChannel socket, int port) {
     Map<SocketAddress, Integer> flows = new LinkedHashMap<>(MAX_FLOWS, 1, true);
     ByteBuffer datagram = ByteBuffer.allocate(MAX_DATAGRAM);
-    try {
-      while (true) {
-        SocketAddress client = socket.receive(datagram.clear());
-        int flow =
-            flows.computeIfAbsent(
-                client,
-                first -> helper.openFlow(target(port), reply -> reply(socket, reply, client)));
-        helper.sendDatagram(flow, datagram.flip());
-        if (flows.size() > MAX_FLOWS) {
-          Iterator<Integer> leastRecent = flows.values().iterator();
-          helper.closeFlow(leastRecent.next());
-          leastRecent.remove();
-        }
-      }
-    } catch (IOException closed) {
-      // The helper has exited.
-    }
+    repeatWhileOpen(
+        socket,
+        () -> {
+          SocketAddress client = socket.receive(datagram.clear());
+          int flow =
+              flows.computeIfAbsent(
+                  client,
+                  first -> helper.openFlow(target(port), reply -> reply(socket, reply, client)));
+          helper.sendDatagram(flow, datagram.flip());
+          if (flows.size() > MAX_FLOWS) {
+            Iterator<Integer> leastRecent = flows.values().iterator();
+            helper.closeFlow(leastRecent.next());
+            leastRecent.remove();
+          }
+        });
   }
 
   private static void reply(DatagramChannel socket, ByteBuffer datagram, SocketAddress client) {

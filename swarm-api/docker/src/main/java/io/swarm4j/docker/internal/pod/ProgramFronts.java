@@ -21,13 +21,13 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -48,7 +48,7 @@ final class ProgramFronts implements AutoCloseable {
   private final EngineSession session;
   private final Supplier<View> views;
   private final Pods pods;
-  private final Map<ServiceId, Front> fronts = new HashMap<>();
+  private final Map<ServiceId, Front> fronts = new ConcurrentHashMap<>();
   private final AtomicInteger turn = new AtomicInteger();
   private boolean closed;
 
@@ -65,6 +65,11 @@ final class ProgramFronts implements AutoCloseable {
   static boolean isContainer(ServiceSpec service, View view) {
     String image = ImageSupport.normalized(service.task().container().image());
     return ImageSupport.best(view.nodes(), node -> true, image) != ImageSupport.REGISTERED;
+  }
+
+  /** Checks whether the helper of a front has exited. This method does not block. */
+  boolean hasLostFront() {
+    return fronts.values().stream().anyMatch(front -> front.helper().ended().isDone());
   }
 
   /** Starts, stops and extends the fronts according to the swarm's current services and ports. */
@@ -114,7 +119,7 @@ final class ProgramFronts implements AutoCloseable {
   private HelperContainer front(Service program, Map<Network, List<String>> names)
       throws IOException {
     Front front = fronts.get(program.id());
-    if (front == null || !front.names().equals(names)) {
+    if (front == null || front.helper().ended().isDone() || !front.names().equals(names)) {
       stop(program.id());
       if (program.spec().endpoint().ports().stream()
           .anyMatch(port -> port.protocol() == PortSpec.Protocol.UDP)) {

@@ -1,0 +1,21 @@
+package io.swarm4j.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** Waits for changes on an engine, of which a test gets no notification. */
+public final class Polling {
+  private Polling() {}
+
+  /** Polls a condition, and fails the test if it is still false after a minute. */
+  public static void until(String expected, BooleanSupplier condition) {
+    long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    while (!condition.getAsBoolean()) {
+      assertThat(end - System.nanoTime()).as("the time left to wait for %s", expected).isPositive();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+    }
+  }
+}

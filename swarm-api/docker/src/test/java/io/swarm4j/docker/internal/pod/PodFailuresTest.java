@@ -1,0 +1,172 @@
+package io.swarm4j.docker.internal.pod;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.docker.EngineProxy;
+import io.swarm4j.docker.EngineProxy.Fate;
+import io.swarm4j.docker.Polling;
+import io.swarm4j.docker.PullPolicy;
+import io.swarm4j.docker.RegistryCredentials;
+import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.image.PulledImages;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TaskSpec;
+import io.swarm4j.store.View;
+import io.swarm4j.testing.DockerHosts;
+import io.swarm4j.testing.TestTask;
+import io.swarm4j.time.RealTime;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Checks that the containers of a test recover from single failures of the engine and of helpers.
+ */
+@Tag("integration")
+@Timeout(180)
+class PodFailuresTest {
+  @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
+
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+  private static String image;
+
+  private final DockerHosts.Host host = HOSTS.host(0);
+  private final Closeables resources = new Closeables();
+  private EngineProxy proxy;
+  private ContainerTools tools;
+
+  @BeforeAll
+  static void loadImage() {
+    image = HOSTS.helperImage(HOSTS.host(0));
+  }
+
+  @BeforeEach
+  void connect(@TempDir Path folder) throws IOException {
+    proxy = resources.own(new EngineProxy(folder.resolve("s"), host.socket()));
+    tools =
+        resources.own(
+            new ContainerTools(
+                new RealTime(),
+                EngineConnection.open(proxy.address(), LIMIT),
+                PullPolicy.NEVER,
+                RegistryCredentials.STORED,
+                new PulledImages(null)));
+  }
+
+  @AfterEach
+  void close() {
+    resources.close();
+  }
+
+  private Swarm startSwarm() {
+    Map<String, String> settings =
+        Map.of("DOCKER_HOST", proxy.address().toString(), "swarm4j.helper-image", image);
+    settings.forEach(
+        (name, value) -> {
+          System.setProperty(name, value);
+          resources.own(() -> System.clearProperty(name));
+        });
+    return resources.own(
+        Swarm.builder()
+            .containers()
+            .faults(true)
+            .image("code", task -> new CountDownLatch(1).await())
+            .start());
+  }
+
+  private static ServiceSpec sleeper() {
+    return ServiceSpec.builder()
+        .name("box")
+        .task(
+            TaskSpec.builder()
+                .container(ContainerSpec.of(image).withCommand(List.of("sleep", "1000")))
+                .build())
+        .build();
+  }
+
+  private String helperOf(String service) {
+    return host.docker("ps", "-q", "--filter", "name=helper[0-9]+-" + service);
+  }
+
+  @Test
+  void aSessionThatFailsToStartRemovesItsAnchor() {
+    proxy.rule(request -> request.contains("/volumes?") ? Fate.CUT_BEFORE : Fate.PASS);
+
+    assertThatThrownBy(() -> new EngineSession(tools, "failed", image))
+        .isInstanceOf(RuntimeException.class);
+
+    assertThat(host.docker("ps", "-aq", "--filter", "label=io.swarm4j.session=failed")).isEmpty();
+  }
+
+  @Test
+  void aPortThatCouldNotBeOpenedDoesNotCountAsOpen() throws IOException {
+    EngineSession session = resources.own(new EngineSession(tools, "listen", image));
+    HelperContainer helper = resources.own(session.start(session.helper("front"), Map.of()));
+    helper.ask("listen 80");
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> helper.listen(80, caller -> null)).hasMessageContaining("in use");
+    }
+  }
+
+  @Test
+  void theSlotsOfARemovedServiceAreForgotten() {
+    View empty = View.of(1, List.of());
+    Pods pods = new Pods(tools, null, () -> empty, null);
+    assertThat(pods.isFirstOfSlot(TestTask.of(ContainerSpec.of(image)).context())).isTrue();
+
+    pods.retireAbandoned(empty);
+
+    assertThat(pods.slotCount()).isZero();
+  }
+
+  @Test
+  void aHelperKeepsItsPrivilegesAfterAnUnrelatedFailure() {
+    AtomicBoolean failed = new AtomicBoolean();
+    proxy.rule(
+        request ->
+            request.matches(".*create.*helper.*box.*") && !failed.getAndSet(true)
+                ? new Fate.Refuse("database is locked")
+                : Fate.PASS);
+    Swarm swarm = startSwarm();
+
+    swarm.services().apply(sleeper());
+    swarm.services().awaitConverged("box", LIMIT);
+
+    assertThat(failed).isTrue();
+    assertThat(host.docker("inspect", "-f", "{{.HostConfig.CapAdd}}", helperOf("box")))
+        .contains("NET_ADMIN");
+  }
+
+  @Test
+  void aFrontWhoseHelperHasExitedIsReplaced() {
+    Swarm swarm = startSwarm();
+    swarm.networks().create(NetworkSpec.overlay("back"));
+    swarm.services().apply(ServiceSpec.of("app", "code").withNetwork("back"));
+    swarm.services().apply(sleeper().withNetwork("back"));
+    swarm.services().awaitConverged("box", LIMIT);
+    String first = helperOf("app");
+
+    host.docker("kill", first);
+
+    Polling.until("a new front", () -> !List.of("", first).contains(helperOf("app")));
+  }
+}
