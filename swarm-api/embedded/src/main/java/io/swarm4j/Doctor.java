@@ -10,8 +10,9 @@ import java.util.concurrent.CompletionStage;
  * <p>A data plane is the component that carries the traffic of tasks. The doctor compares the
  * actual configuration of every data plane with the configuration that the swarm's state requires,
  * and reports each difference. The comparison covers listeners, endpoints, maps, devices and name
- * servers. The doctor also tests the connections to other machines. Implementations are
- * thread-safe.
+ * servers. The doctor also tests the connections to other machines, and compares the containers on
+ * the engines of this process with the swarm. It adds a diagnosis for each node on which these
+ * checks find a problem. Implementations are thread-safe.
  *
  * <p>See {@code docs/troubleshooting.md} in the manual.
  */

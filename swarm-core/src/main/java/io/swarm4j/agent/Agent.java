@@ -1,6 +1,7 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.internal.BalancedConnections;
+import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.NodeStreams;
@@ -12,6 +13,7 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.Chance;
@@ -110,7 +112,7 @@ public final class Agent implements AutoCloseable {
     this.connection =
         new ManagerConnection(
             node, runtime, loop, chance, managers, fencing, new SessionListener());
-    this.reporter = new StatusReporter(loop, connection, meter);
+    this.reporter = new StatusReporter(loop, connection, meter, this::recorded);
     this.shutdown =
         new AgentShutdown(
             node,
@@ -119,7 +121,8 @@ public final class Agent implements AutoCloseable {
             connection,
             reporter,
             fencing,
-            connected -> new ShutdownReport(node, loop, managers, meter, connected));
+            connected ->
+                new ShutdownReport(node, loop, managers, meter, connected, this::recorded));
   }
 
   /**
@@ -188,6 +191,7 @@ public final class Agent implements AutoCloseable {
    * in the meantime.
    */
   public void start() {
+    runtime.identify(node);
     CompletionStage<List<Container>> recovery = runtime.recover();
     if (!recovery.toCompletableFuture().isDone()) {
       loop.execute(connection::retryLater);
@@ -261,6 +265,13 @@ public final class Agent implements AutoCloseable {
   private @Nullable Container container(TaskId task) {
     TaskRun run = runs.get(task);
     return run == null ? null : run.container();
+  }
+
+  /** Handles a status that the leader is known to have stored. */
+  private void recorded(TaskId task, TaskStatus status) {
+    if (status.state().isTerminal() && container(task) instanceof LastingContainer lasting) {
+      lasting.endRecorded();
+    }
   }
 
   /**
@@ -354,6 +365,7 @@ public final class Agent implements AutoCloseable {
         if (run != null) {
           run.update(assignment);
           fencing.assigned(run);
+          recorded(run.id(), assignment.task().status());
         }
         listener.assigned(assignment, run == null ? assignment.task().status() : run.status());
       }

@@ -3,14 +3,17 @@ package io.swarm4j.agent;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.store.View;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,6 +155,39 @@ public interface Runtime extends AutoCloseable {
    * to others are never touched.
    */
   CompletionStage<List<Container>> recover();
+
+  /**
+   * Notifies the runtime of its node's id. The id does not change with the node's name or address,
+   * so the runtime can use it to recognize the tasks of a previous run. The agent calls this method
+   * before {@link #recover}. The default implementation does nothing.
+   *
+   * @param node the id of the node
+   * @since 0.7.0
+   */
+  default void identify(NodeId node) {}
+
+  /**
+   * Compares what actually runs on this node with the swarm's state, on behalf of the doctor. This
+   * method changes nothing. The default implementation finds no problem.
+   *
+   * @param state supplies the swarm's state without blocking. On a worker, the state has only the
+   *     worker's own tasks
+   * @return a stage that completes with the problems
+   * @since 0.7.0
+   */
+  default CompletionStage<List<Finding>> diagnose(Supplier<View> state) {
+    return CompletableFuture.completedFuture(List.of());
+  }
+
+  /**
+   * A problem that {@link #diagnose} has found.
+   *
+   * @param subject the affected object, such as {@code volume data}
+   * @param problem what is wrong with the object
+   * @param remedy what the operator must do, or what the node does by itself
+   * @since 0.7.0
+   */
+  record Finding(String subject, String problem, String remedy) {}
 
   /**
    * Makes the tasks of this runtime stop responding, as the first step of a simulated power

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,7 @@ final class ShutdownReport {
   private final Loop loop;
   private final Managers managers;
   private final NodeMeter meter;
+  private final BiConsumer<TaskId, TaskStatus> onAcknowledged;
   private final List<TaskReport> unacknowledged = new ArrayList<>();
   private Managers.@Nullable Link link;
   private long attempt;
@@ -61,8 +63,15 @@ final class ShutdownReport {
    * @param connected whether the node had a session when its shutdown began. If not, nothing is
    *     sent
    */
-  ShutdownReport(NodeId node, Loop loop, Managers managers, NodeMeter meter, boolean connected) {
+  ShutdownReport(
+      NodeId node,
+      Loop loop,
+      Managers managers,
+      NodeMeter meter,
+      boolean connected,
+      BiConsumer<TaskId, TaskStatus> onAcknowledged) {
     this.meter = meter;
+    this.onAcknowledged = onAcknowledged;
     this.node = node;
     this.loop = loop;
     this.managers = managers;
@@ -136,7 +145,9 @@ final class ShutdownReport {
   private void answered(long which, int heard) {
     if (which == attempt) {
       closeLink();
-      unacknowledged.subList(0, heard).clear();
+      List<TaskReport> acknowledged = unacknowledged.subList(0, heard);
+      acknowledged.forEach(each -> onAcknowledged.accept(each.task(), each.status()));
+      acknowledged.clear();
       failures = heard > 0 ? 0 : failures + 1;
       loop.schedule(heard > 0 ? Duration.ZERO : RETRY, this::send);
     }

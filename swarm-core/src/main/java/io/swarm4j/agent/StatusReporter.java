@@ -34,6 +34,7 @@ final class StatusReporter {
   private final Loop loop;
   private final ManagerConnection connection;
   private final NodeMeter meter;
+  private final BiConsumer<TaskId, TaskStatus> onAcknowledged;
   private final Map<TaskId, TaskStatus> unreported = new LinkedHashMap<>();
   private final List<Sample> unreportedUsage = new ArrayList<>();
   private @Nullable NodeDescription unreportedDescription;
@@ -42,10 +43,15 @@ final class StatusReporter {
   private long sequence;
   private boolean planned;
 
-  StatusReporter(Loop loop, ManagerConnection connection, NodeMeter meter) {
+  StatusReporter(
+      Loop loop,
+      ManagerConnection connection,
+      NodeMeter meter,
+      BiConsumer<TaskId, TaskStatus> onAcknowledged) {
     this.loop = loop;
     this.connection = connection;
     this.meter = meter;
+    this.onAcknowledged = onAcknowledged;
   }
 
   void add(TaskId task, TaskStatus status) {
@@ -132,6 +138,9 @@ final class StatusReporter {
   boolean acknowledge(long which) {
     if (which != sequence) {
       return false;
+    }
+    if (unacknowledged != null) {
+      unacknowledged.tasks().forEach(each -> onAcknowledged.accept(each.task(), each.status()));
     }
     unacknowledged = null;
     scheduleReport();

@@ -54,7 +54,11 @@ record StopCause(
         grace, TaskState.FAILED, "stopped", why, new Reason.NodeLost(node, why), true);
   }
 
-  private static StopCause withNode(Duration grace, NodeId node, String why) {
+  /**
+   * Returns a cause that lies with the node instead of the task. The leader replaces such a task
+   * without a delay, regardless of its restart policy.
+   */
+  static StopCause withNode(Duration grace, NodeId node, String why) {
     return new StopCause(
         grace, TaskState.SHUTDOWN, "shutdown", why, new Reason.NodeLost(node, why), true);
   }

@@ -1,6 +1,7 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.Container.Exit;
+import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
@@ -213,6 +214,7 @@ final class TaskRun {
       } else {
         watch(running);
       }
+      replaceAtDefect(running);
     }
     agent.changed(this);
   }
@@ -317,7 +319,25 @@ final class TaskRun {
       readiness.followPorts(present);
       readiness.watch(present);
       files.refresh();
+      replaceAtDefect(present);
     }
+  }
+
+  private void replaceAtDefect(Container running) {
+    if (running instanceof LastingContainer lasting) {
+      then(lasting.defect(), this::replace);
+    }
+  }
+
+  private void replace(String defect) {
+    if (isOver() || stopping || desired.isAfter(TaskState.COMPLETE)) {
+      return;
+    }
+    LOG.warn("task {} is replaced, because {}", id, defect);
+    StopCause cause = StopCause.withNode(grace(), agent.node(), defect);
+    // With this reason, the task gets no new connections during its grace period.
+    report(status.because(cause.reason(), defect));
+    stop(cause);
   }
 
   boolean isFenced() {

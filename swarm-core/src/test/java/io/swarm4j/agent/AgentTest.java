@@ -9,6 +9,8 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.testing.Feature;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AgentTest {
   private final FakeManager manager = new FakeManager().start();
@@ -200,5 +202,40 @@ class AgentTest {
         assignment.service(),
         assignment.name(),
         assignment.files());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTaskWithADefectGetsNoTrafficAndEndsWithoutFailing(boolean adopted) {
+    Assignment task = manager.newTask();
+    manager.runtime.stopTakes = Duration.ofSeconds(5);
+    manager.assign(true, task);
+    if (adopted) {
+      manager.restartAgent();
+    }
+
+    manager.runtime.damage(task.task().id(), "it has lost its network");
+    manager.assign(true, manager.desire(task, TaskState.RUNNING));
+    assertThat(manager.state(task)).isEqualTo(TaskState.RUNNING);
+    assertThat(manager.status(task).isReady()).isFalse();
+
+    manager.passSeconds(5);
+    assertThat(manager.state(task)).isEqualTo(TaskState.SHUTDOWN);
+    assertThat(manager.status(task).err()).isEqualTo("it has lost its network");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEndCountsAsRecordedOnlyIfTheLeaderHasAcknowledgedIt(boolean acknowledged) {
+    Assignment exited = manager.newTask();
+    manager.assign(true, exited, manager.newTask());
+    manager.answers = acknowledged;
+
+    manager.runtime.exit(exited.task().id(), 0);
+    manager.time.settle();
+    manager.agent.shutDown(Duration.ofSeconds(1));
+    manager.passSeconds(5);
+
+    assertThat(manager.runtime.recordedEnds).hasSize(acknowledged ? 2 : 0);
   }
 }

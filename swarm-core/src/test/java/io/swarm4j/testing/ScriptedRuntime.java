@@ -8,6 +8,7 @@ import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.NodeDescription;
@@ -86,6 +87,9 @@ public final class ScriptedRuntime implements Runtime {
 
   public int probes;
 
+  /** The tasks whose end the agent knows to be stored by the leader. */
+  public final Set<TaskId> recordedEnds = new HashSet<>();
+
   public ScriptedRuntime(Loop loop, String hostname) {
     this.loop = loop;
     this.description =
@@ -135,6 +139,11 @@ public final class ScriptedRuntime implements Runtime {
     containers.get(task).exit.complete(new Container.Exit(code, false, ""));
   }
 
+  /** Reports that a task's container still runs, but can no longer serve. */
+  public void damage(TaskId task, String defect) {
+    containers.get(task).defect.complete(defect);
+  }
+
   /** Returns the tasks that are running. */
   public List<TaskId> running() {
     return containers.values().stream().filter(Scripted::isRunning).map(Scripted::task).toList();
@@ -151,7 +160,8 @@ public final class ScriptedRuntime implements Runtime {
         : CompletableFuture.failedFuture(failure);
   }
 
-  private final class Scripted implements Container {
+  private final class Scripted implements LastingContainer {
+    private final CompletableFuture<String> defect = new CompletableFuture<>();
     private final TaskId task;
     private final CompletableFuture<Exit> exit = new CompletableFuture<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -164,6 +174,16 @@ public final class ScriptedRuntime implements Runtime {
 
     boolean isRunning() {
       return wasStarted && !exit.isDone();
+    }
+
+    @Override
+    public CompletionStage<String> defect() {
+      return defect;
+    }
+
+    @Override
+    public void endRecorded() {
+      recordedEnds.add(task);
     }
 
     @Override

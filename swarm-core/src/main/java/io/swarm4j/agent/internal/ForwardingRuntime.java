@@ -8,13 +8,16 @@ import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.store.View;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards each call to another runtime. A decorator overrides the methods that it changes. */
@@ -74,6 +77,16 @@ public abstract class ForwardingRuntime implements Runtime {
   @Override
   public Volumes volumes() {
     return runtime.volumes();
+  }
+
+  @Override
+  public void identify(NodeId node) {
+    runtime.identify(node);
+  }
+
+  @Override
+  public CompletionStage<List<Finding>> diagnose(Supplier<View> state) {
+    return runtime.diagnose(state);
   }
 
   @Override

@@ -10,9 +10,11 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeDescription.Images;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.ImageSupport;
+import io.swarm4j.store.View;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -162,6 +164,16 @@ public final class CompositeRuntime implements Runtime {
             .thenApply(removed -> removed.contains(true));
       }
     };
+  }
+
+  @Override
+  public void identify(NodeId node) {
+    runtimes.forEach(runtime -> runtime.identify(node));
+  }
+
+  @Override
+  public CompletionStage<List<Finding>> diagnose(Supplier<View> state) {
+    return fromAll(runtime -> runtime.diagnose(state));
   }
 
   @Override

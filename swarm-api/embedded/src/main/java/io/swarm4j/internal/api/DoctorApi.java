@@ -2,12 +2,19 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.Diagnosis;
 import io.swarm4j.Doctor;
+import io.swarm4j.agent.Runtime;
 import io.swarm4j.internal.Host;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.store.View;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Implements {@link Doctor} on the data plane of this process. */
+/** Implements {@link Doctor} on the data plane and the runtimes of this process. */
 public record DoctorApi(Host host) implements Doctor {
 
   @Override
@@ -31,10 +38,36 @@ public record DoctorApi(Host host) implements Doctor {
   }
 
   private CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
-    return host.network()
-        .diagnose(repair)
-        .thenCombine(
-            host.nodes().tryPeers(),
-            (planes, peers) -> Stream.concat(planes.stream(), peers.stream()).toList());
+    CompletionStage<List<Diagnosis>> all =
+        host.network().diagnose(repair).thenCombine(host.nodes().tryPeers(), DoctorApi::concat);
+    for (Map.Entry<NodeId, Runtime> local : new TreeMap<>(host.nodes().runtimes()).entrySet()) {
+      all =
+          all.thenCombine(
+              local.getValue().diagnose(host::known),
+              (others, findings) ->
+                  findings.isEmpty()
+                      ? others
+                      : concat(others, List.of(diagnosis(local.getKey(), findings))));
+    }
+    return all;
+  }
+
+  private Diagnosis diagnosis(NodeId id, List<Runtime.Finding> findings) {
+    View view = host.known();
+    Node node = view.node(id);
+    List<Difference> differences =
+        findings.stream()
+            .map(each -> new Difference(each.subject(), "", each.problem(), each.remedy()))
+            .toList();
+    return new Diagnosis(
+        node == null ? id.toString() : node.hostname(),
+        view.revision(),
+        view.revision(),
+        differences,
+        "");
+  }
+
+  private static List<Diagnosis> concat(List<Diagnosis> first, List<Diagnosis> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 }
