@@ -11,10 +11,10 @@ import io.swarm4j.agent.Volumes;
 import io.swarm4j.docker.internal.client.BlockingRetries;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDescription;
+import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineWatch;
 import io.swarm4j.docker.internal.client.RetryQueue;
 import io.swarm4j.docker.internal.container.ContainerAdmission;
-import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.LogRotation;
 import io.swarm4j.docker.internal.image.ImageCollector;
@@ -23,6 +23,7 @@ import io.swarm4j.docker.internal.image.PulledImages;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.docker.internal.server.Adoption;
 import io.swarm4j.docker.internal.server.ContainerRemovals;
+import io.swarm4j.docker.internal.server.EngineAudit;
 import io.swarm4j.docker.internal.server.EngineVolumes;
 import io.swarm4j.docker.internal.server.ManagedContainers;
 import io.swarm4j.docker.internal.server.OwnedContainers;
@@ -33,9 +34,11 @@ import io.swarm4j.docker.internal.server.TaskFiles;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskSpec.LogDriver;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
@@ -46,9 +49,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +77,7 @@ import org.slf4j.LoggerFactory;
  * Operations that were in progress continue when the engine is back.
  *
  * <p>{@link #close()} removes all containers of this runtime. {@link #detach()} leaves them
- * running, so that the next runtime with the same owner can adopt them.
+ * running, so that the next runtime with the same owner or node id can adopt them.
  *
  * <p>This class is thread-safe. It owns the connection to the engine and an object for each of its
  * containers. Lifecycle steps are ordered on the runtime's own loop, and calls to the engine run on
@@ -80,6 +86,7 @@ import org.slf4j.LoggerFactory;
 public final class DockerRuntime implements Runtime {
   private static final Logger LOG = LoggerFactory.getLogger(DockerRuntime.class);
   private static final Duration DISK_CHECK = Duration.ofSeconds(15);
+  private static final Duration AUDIT_LIMIT = Duration.ofSeconds(15);
 
   /**
    * The maximum number of concurrent engine calls of each kind. Signals, inspections and removals
@@ -87,7 +94,7 @@ public final class DockerRuntime implements Runtime {
    */
   private static final int MAX_CALLS = 32;
 
-  private final String owner;
+  private final BooleanSupplier keepsEnded;
   private final EngineConnection engine;
   private final Time time;
   private final PulledImages pulled;
@@ -110,7 +117,8 @@ public final class DockerRuntime implements Runtime {
   private volatile boolean recovering;
 
   private DockerRuntime(Builder builder, ContainerTools tools, PulledImages pulled) {
-    this.owner = builder.owner;
+    String owner = builder.owner;
+    this.keepsEnded = builder.keepsEnded;
     this.engine = tools.engine();
     this.description = tools.description();
     this.loop = tools.loop();
@@ -122,12 +130,7 @@ public final class DockerRuntime implements Runtime {
     ContainerNetworking networking = builder.networking.apply(engine);
     LogRotation rotation = builder.logRotation;
     SocketMounts socket = builder.socket == null ? null : builder.socket.mounts();
-    // With kernel networking, watch all containers instead of only those with this runtime's
-    // labels. A standalone container can be connected to a swarm network after its creation, and
-    // then lacks these labels.
-    Map<String, String> watched =
-        networking instanceof KernelNetworking ? Map.of() : ContainerLabels.of(owner);
-    this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
+    this.watch = new EngineWatch(engine, builder.signsOfLife, loop, work, new Followed());
     this.signals = newRetryQueue(builder);
     this.inspections = newRetryQueue(builder);
     this.removalCalls = newRetryQueue(builder);
@@ -194,8 +197,9 @@ public final class DockerRuntime implements Runtime {
    *
    * @param time the source of time and threads. It must be real time, because the engine cannot
    *     follow a virtual clock
-   * @param owner the name that identifies this node's containers. It must stay the same when the
-   *     node restarts, and differ from the owner of every other node on the engine
+   * @param owner the name that identifies this node's containers. It must differ from the owner of
+   *     every other node on the engine. A node also recognizes its containers by its id, so the
+   *     owner may change while the node stays in its swarm
    * @throws io.swarm4j.model.InvalidSpecException if {@code owner} is blank
    */
   public static Builder builder(Time time, String owner) {
@@ -206,7 +210,7 @@ public final class DockerRuntime implements Runtime {
   public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
     return work.call(
         () -> {
-          EngineVolumes.delete(engine, owner, scope, name);
+          EngineVolumes.delete(engine, server.owned(), scope, name);
           return true;
         });
   }
@@ -284,7 +288,32 @@ public final class DockerRuntime implements Runtime {
     return managed.create(task);
   }
 
+  @Override
+  public CompletionStage<List<Finding>> diagnose(Supplier<View> state) {
+    if (!recoveryBegun || recovering) {
+      return CompletableFuture.completedFuture(unchecked("the node is still adopting them"));
+    }
+    return work.callWithin(
+            AUDIT_LIMIT,
+            () -> new EngineAudit(managed).findings(state.get()),
+            () -> unchecked("no answer within " + AUDIT_LIMIT.toSeconds() + " s"))
+        .exceptionally(failure -> unchecked(EngineFailures.text(failure)));
+  }
+
+  private List<Finding> unchecked(String cause) {
+    return List.of(
+        new Finding(
+            "engine " + engine.address(),
+            "its containers could not be checked (" + cause + ")",
+            "try again when the engine responds"));
+  }
+
   // --- Recovery ---
+
+  @Override
+  public void identify(NodeId node) {
+    server.owned().identify(node);
+  }
 
   /**
    * Adopts the containers from a previous run of the node that are still running or have exited in
@@ -353,7 +382,7 @@ public final class DockerRuntime implements Runtime {
   @Override
   public void close() {
     if (managed.shut()) {
-      managed.removeAll();
+      managed.removeAll(keepsEnded.getAsBoolean());
       release();
     }
   }
@@ -400,6 +429,7 @@ public final class DockerRuntime implements Runtime {
     private @Nullable Path imageRecord;
     private ImageCollector.@Nullable Limits imageLimits;
     private @Nullable SwarmSocket socket;
+    private BooleanSupplier keepsEnded = () -> false;
 
     private Builder(Time time, String owner) {
       this.time = time;
@@ -507,6 +537,21 @@ public final class DockerRuntime implements Runtime {
      */
     public Builder swarmSocket(@Nullable SwarmSocket inItsPlace) {
       socket = inItsPlace;
+      return this;
+    }
+
+    /**
+     * Lets the containers of ended tasks stay on the engine when the runtime is closed, so that
+     * their logs are available after the node's next start. Their secrets are deleted anyway. By
+     * default, {@link DockerRuntime#close} removes all containers.
+     *
+     * @param willRestart is called when the runtime is closed, and returns whether the node remains
+     *     a member of its swarm. Only a later run of the node removes the containers
+     * @return this builder
+     * @since 0.7.0
+     */
+    public Builder keepEndedContainers(BooleanSupplier willRestart) {
+      keepsEnded = Objects.requireNonNull(willRestart, "willRestart");
       return this;
     }
 

@@ -303,7 +303,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     /** Checks whether an earlier process of this node may have left containers running. */
     private static boolean hasRunningContainers(ServerTools server) {
       try {
-        return server.owned().all().stream()
+        return server.owned().ofAnyNode().stream()
             .anyMatch(container -> "running".equals(container.getState()));
       } catch (RuntimeException unknown) {
         return true;

@@ -40,12 +40,7 @@ public final class SwarmSocket implements AutoCloseable {
   private SwarmSocket(Path ofEngine, String owner) {
     this.ofEngine = ofEngine;
     this.folder = MemoryFolder.of("socket", owner, ofEngine.toString());
-    this.mounts =
-        new SocketMounts(
-            ofEngine,
-            file(),
-            MemoryFolder.of("socket", owner).resolve(NAME),
-            new CountDownLatch(1));
+    this.mounts = new SocketMounts(ofEngine, file(), new CountDownLatch(1));
   }
 
   /**

@@ -13,6 +13,7 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
@@ -243,5 +244,30 @@ class KernelRecoveryTest extends OnKernelPlane {
 
   private static String hostname(Task task) {
     return swarm.view().node(task.nodeId()).hostname();
+  }
+
+  @Test
+  void theDoctorFindsATaskWithoutItsAddressAndARestartAtTheEngineReplacesIt() {
+    ServiceSpec spec = placed("damaged", "w1", "backend");
+    run(
+        spec.withTask(
+            spec.task()
+                .withRestart(
+                    spec.task()
+                        .effectiveRestart()
+                        .withCondition(RestartPolicy.RestartCondition.NONE))));
+    Task first = running("damaged").get(0);
+
+    HOSTS
+        .host(1)
+        .shell("nsenter -n -t " + first.status().container().pid() + " ip address flush dev eth0");
+    assertThat(swarm.doctor().check().toString())
+        .contains("lacks its network address " + first.attachments().get(0).address());
+
+    HOSTS.host(1).docker("restart", "-t", "0", first.status().container().id());
+    assertThat(swarm.await(view -> view.tasksOf(first.serviceId()).size() == 2, LONG)).isTrue();
+    converged("damaged");
+    assertThat(answers("damaged", 1, "http://customer/", 3)).hasSize(3);
+    remove("damaged");
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.Container;
+import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.UnavailableException;
@@ -109,20 +110,22 @@ class SwarmSocketTest {
   }
 
   @Test
-  void restartedNodeRecoversAllContainersExceptThoseWithAStaleSocket(@TempDir Path folder)
+  void restartedNodeHasTheAgentReplaceOnlyContainersWithAStaleSocket(@TempDir Path folder)
       throws IOException {
     serve();
-    started(mounting(ofEngine));
-    Container other = started(mounting(Files.createFile(folder.resolve("other"))));
+    Container proxy = started(mounting(ofEngine));
+    started(mounting(Files.createFile(folder.resolve("other"))));
     runtime.detach();
 
     beginALife();
 
     assertThat(runtime.recover().toCompletableFuture().join())
+        .hasSize(2)
+        .filteredOn(each -> ((LastingContainer) each).defect().toCompletableFuture().isDone())
         .extracting(Container::task)
-        .containsExactly(other.task());
-    assertThat(HOSTS.host(0).docker("ps", "-aq", "--filter", "label=io.swarm4j.owner=" + owner))
-        .hasLineCount(1);
+        .containsExactly(proxy.task());
+    assertThat(HOSTS.host(0).docker("ps", "-q", "--filter", "label=io.swarm4j.owner=" + owner))
+        .hasLineCount(2);
   }
 
   @Test

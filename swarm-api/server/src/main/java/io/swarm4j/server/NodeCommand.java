@@ -291,6 +291,7 @@ public class NodeCommand implements Callable<Integer> {
           Systemd.notifyReady(out);
           signal.await();
           drain(node);
+          runtime.keepLogsForNextStart();
         });
     return process == null ? 0 : process.exitStatus();
   }

@@ -93,6 +93,15 @@ final class RuntimeOptions {
 
   @Mixin private AdmissionOptions admission = new AdmissionOptions();
 
+  private volatile boolean keepsLogs;
+
+  /**
+   * Keeps the containers of ended tasks, because the node is about to stop and remains a member.
+   */
+  void keepLogsForNextStart() {
+    keepsLogs = true;
+  }
+
   /**
    * Returns whether {@code --docker-host} has its default value and the default Docker socket does
    * not exist.
@@ -133,7 +142,7 @@ final class RuntimeOptions {
     if (dataPlane == DataPlaneKind.KERNEL) {
       builder.runtime(
           kernelDocker(engine)
-              .options(containers -> withImageOptions(containers, data))
+              .options(containers -> withCommonOptions(containers, data))
               .swarmSocket(socket));
     } else if (kind(images) == RuntimeKind.PROCESS) {
       builder.runtime(
@@ -141,7 +150,7 @@ final class RuntimeOptions {
     } else if (engine != null) {
       builder.runtime(
           (options, time, loop) ->
-              withImageOptions(DockerRuntime.builder(time, owner(data)), data)
+              withCommonOptions(DockerRuntime.builder(time, owner(data)), data)
                   .engine(engine)
                   .swarmSocket(socket)
                   .build());
@@ -191,8 +200,11 @@ final class RuntimeOptions {
         : Optional.empty();
   }
 
-  private DockerRuntime.Builder withImageOptions(DockerRuntime.Builder containers, Path data) {
-    containers.pull(pull).imageRecord(data.resolve("pulled-images.json"));
+  private DockerRuntime.Builder withCommonOptions(DockerRuntime.Builder containers, Path data) {
+    containers
+        .pull(pull)
+        .imageRecord(data.resolve("pulled-images.json"))
+        .keepEndedContainers(() -> keepsLogs);
     return imageMaxAge.equals(Readers.ImageAge.OFF)
         ? containers
         : containers.removeImages(imageMaxAge, imageDiskLimit);

@@ -10,8 +10,6 @@ import io.swarm4j.time.internal.Callbacks;
 import java.io.Closeable;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
@@ -23,10 +21,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows the events of a container engine and tracks whether the engine is reachable.
  *
- * <p>One event stream covers all containers of the node, which avoids polling each container. The
- * cost is that events are lost during an outage, so the {@link Listener} is asked to inspect all
- * containers whenever the engine comes back. A periodic ping detects an engine that hangs, and a
- * stream that ends is reopened with exponential backoff.
+ * <p>One event stream covers all containers and networks of the engine, which avoids polling each
+ * container. The cost is that events are lost during an outage, so the {@link Listener} is asked to
+ * inspect all containers whenever the engine comes back. A periodic ping detects an engine that
+ * hangs, and a stream that ends is reopened with exponential backoff.
  *
  * <p>The current stream, the outage and the backoff are guarded by one lock, so this class is
  * thread-safe. Timers run on the runtime's loop. Events arrive on a thread of docker-java, and
@@ -44,7 +42,6 @@ public final class EngineWatch implements AutoCloseable {
   private static final Duration OVERLAP = Duration.ofSeconds(2);
 
   private final EngineConnection engine;
-  private final Map<String, String> labels;
   private final Duration pingInterval;
   private final Loop loop;
   private final BlockingWork work;
@@ -59,12 +56,12 @@ public final class EngineWatch implements AutoCloseable {
 
   /** Receives the engine's events and changes in its reachability, on threads that may block. */
   public interface Listener {
-    /** Called when a container starts, exits, changes its health status or is removed. */
+    /** Called when a container changes its state, its health or its name, or gets a signal. */
     void event(Event event);
 
     /**
-     * Called when a network is created or removed, or a container is connected to it. Network
-     * events are delivered only if the watch has no label filter.
+     * Called when a network is created or removed, or a container is connected to it or
+     * disconnected from it.
      */
     default void networkEvent(Event event) {}
 
@@ -88,19 +85,15 @@ public final class EngineWatch implements AutoCloseable {
   /**
    * Creates a watch that does nothing until {@link #start} is called.
    *
-   * @param labels the labels that a container must have for its events to be delivered. An empty
-   *     map selects all containers
    * @param pingInterval the interval between pings, which is also the timeout of a ping
    */
   public EngineWatch(
       EngineConnection engine,
-      Map<String, String> labels,
       Duration pingInterval,
       Loop loop,
       BlockingWork work,
       Listener listener) {
     this.engine = engine;
-    this.labels = labels;
     this.pingInterval = pingInterval;
     this.loop = loop;
     this.work = work;
@@ -159,18 +152,22 @@ public final class EngineWatch implements AutoCloseable {
       return;
     }
     Instant since = loop.now().minus(OVERLAP);
-    List<EventType> types = new ArrayList<>(List.of(EventType.CONTAINER));
-    List<String> actions = new ArrayList<>(List.of("start", "die", "health_status", "destroy"));
-    if (labels.isEmpty()) {
-      types.add(EventType.NETWORK);
-      actions.addAll(List.of("create", "connect"));
-    }
     engine
         .streams()
         .eventsCmd()
-        .withEventTypeFilter(types.toArray(EventType[]::new))
-        .withEventFilter(actions.toArray(String[]::new))
-        .withLabelFilter(labels)
+        .withEventTypeFilter(EventType.CONTAINER, EventType.NETWORK)
+        .withEventFilter(
+            "start",
+            "kill",
+            "die",
+            "health_status",
+            "pause",
+            "unpause",
+            "rename",
+            "destroy",
+            "create",
+            "connect",
+            "disconnect")
         .withSince(Long.toString(since.getEpochSecond()))
         .exec(new Events());
   }

@@ -3,14 +3,18 @@ package io.swarm4j.docker.internal.container;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds and reads the labels of task containers. The runtime uses the {@code io.swarm4j.*} labels
@@ -33,11 +37,6 @@ public final class ContainerLabels {
   private static final String DOCKER_PREFIX = "com.docker.swarm.";
 
   private ContainerLabels() {}
-
-  /** Returns the labels that select all containers of the given owner. */
-  public static Map<String, String> of(String owner) {
-    return Map.of(OWNER, owner);
-  }
 
   /**
    * Returns the labels for a task's container. They include the labels from the task's spec, which
@@ -93,16 +92,27 @@ public final class ContainerLabels {
         .toList();
   }
 
-  /**
-   * Returns the task id from a container's labels. The result is empty if the container does not
-   * belong to {@code owner} or has no valid task label.
-   */
-  public static Optional<TaskId> task(String owner, Map<String, String> labels) {
-    if (!owner.equals(labels.get(OWNER))) {
-      return Optional.empty();
-    }
+  /** Returns the task id from a container's labels, if they have a valid one. */
+  public static Optional<TaskId> task(Map<String, String> labels) {
+    return id(labels.get(TASK), TaskId::parse);
+  }
+
+  public static Optional<NodeId> node(Map<String, String> labels) {
+    return id(labels.get(DOCKER_PREFIX + "node.id"), NodeId::parse);
+  }
+
+  public static Optional<ServiceId> service(Map<String, String> labels) {
+    return id(labels.get(DOCKER_PREFIX + "service.id"), ServiceId::parse);
+  }
+
+  /** Returns the name with which a task's container was created, or an empty string. */
+  public static String name(Map<String, String> labels) {
+    return labels.getOrDefault(DOCKER_PREFIX + "task.name", "");
+  }
+
+  private static <T> Optional<T> id(@Nullable String text, Function<String, T> parser) {
     try {
-      return Optional.of(TaskId.parse(labels.getOrDefault(TASK, "")));
+      return Optional.ofNullable(text).map(parser);
     } catch (InvalidSpecException unreadable) {
       return Optional.empty();
     }

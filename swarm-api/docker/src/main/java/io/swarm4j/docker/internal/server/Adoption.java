@@ -54,7 +54,7 @@ public final class Adoption {
     for (Container found : server.owned().all()) {
       TaskId task = server.owned().task(found).orElse(null);
       if (task != null && found.getMounts() != null) {
-        server.files().found(task, sources(found));
+        server.files().found(task, found.getLabels(), sources(found));
       }
       if (task == null) {
         Optional.ofNullable(StandaloneLabels.task(found.getLabels()))
@@ -121,13 +121,6 @@ public final class Adoption {
       InspectContainerResponse found = tools.onEngine().inspect(id);
       String status = Objects.requireNonNullElse(found.getState().getStatus(), "");
       if (!WORTH_KEEPING.contains(status)) {
-        return false;
-      }
-      if (server.owned().hasDeadSocket(found)) {
-        LOG.info(
-            "container={} will be replaced because the API socket that it mounts was closed when"
-                + " the node stopped",
-            found.getName());
         return false;
       }
       DockerContainer container = managed.adopt(task, found);

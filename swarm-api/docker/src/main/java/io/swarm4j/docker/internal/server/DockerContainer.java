@@ -2,6 +2,7 @@ package io.swarm4j.docker.internal.server;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.ExposedPort;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.HealthCallback;
@@ -13,8 +14,10 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.LastUsage;
+import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.client.EngineWatch;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerLogReading;
 import io.swarm4j.docker.internal.container.ContainerMeter;
@@ -30,9 +33,11 @@ import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.time.internal.Times;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
@@ -60,13 +65,20 @@ import org.slf4j.LoggerFactory;
  * and it is inspected again after every outage. Calls to the engine are retried during an outage,
  * so each step must tolerate that an unanswered call has already taken effect.
  */
-final class DockerContainer extends EngineTask {
+final class DockerContainer extends EngineTask implements LastingContainer {
   private static final Logger LOG = LoggerFactory.getLogger(DockerContainer.class);
   private static final int MAX_RECREATIONS = 2;
+  private static final long WRITER_POLL_MILLIS = 500;
+
+  /**
+   * The longest expected time between the exit and the start that {@code docker restart} causes.
+   */
+  private static final Duration RESTART_GAP = Duration.ofSeconds(1);
 
   private final ServerTools server;
   private final ManagedContainers registry;
   private final ContainerLifecycle lifecycle;
+  private final ContainerGuard guard;
   private final @Nullable TaskContext context;
   private final AtomicInteger pendingInspections = new AtomicInteger();
   private final EngineHealth health = new EngineHealth();
@@ -74,6 +86,10 @@ final class DockerContainer extends EngineTask {
   private volatile @Nullable AutoCloseable pull;
   private volatile Consumer<Reason> progress = reason -> {};
   private volatile @Nullable InetAddress source;
+  private volatile boolean hasDied;
+  private volatile boolean killed;
+  private volatile boolean mayBeRestarting;
+  private volatile boolean endRecorded;
   private volatile Details details = Details.UNKNOWN;
 
   /**
@@ -123,6 +139,7 @@ final class DockerContainer extends EngineTask {
     this.registry = registry;
     this.context = context;
     this.lifecycle = new ContainerLifecycle(Progress.PULLING);
+    this.guard = new ContainerGuard(task(), server, lifecycle);
     exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
   }
 
@@ -134,6 +151,8 @@ final class DockerContainer extends EngineTask {
     this.registry = registry;
     this.context = null;
     this.lifecycle = new ContainerLifecycle(Progress.STARTED);
+    this.guard = new ContainerGuard(task, server, lifecycle);
+    guard.adopted(found);
     this.id = found.getId();
     openLog();
     Map<String, String> labels = found.getConfig().getLabels();
@@ -175,6 +194,7 @@ final class DockerContainer extends EngineTask {
     TaskContext task = requireContext();
     image = server.retrying().get(() -> ensureImage(task), () -> !lifecycle.isAbandoned());
     pull = null;
+    awaitFormerWriters(task);
     if (lifecycle.isAbandoned()) {
       // Skips creating the container, because the task has been stopped and no caller is waiting
       // for it.
@@ -193,6 +213,28 @@ final class DockerContainer extends EngineTask {
       if (id == null || lifecycle.isAbandoned()) {
         server.cleanup().ended(task());
       }
+    }
+  }
+
+  /** Blocks while a container that should no longer run writes to a volume of the task. */
+  private void awaitFormerWriters(TaskContext task) throws InterruptedException {
+    EngineAudit audit = new EngineAudit(registry);
+    for (boolean first = true; !lifecycle.isAbandoned(); first = false) {
+      Optional<TaskId> writer =
+          server
+              .retrying()
+              .getRetryingServerErrors(
+                  () -> audit.formerWriter(task), () -> !lifecycle.isAbandoned());
+      if (writer.isEmpty()) {
+        return;
+      } else if (first) {
+        LOG.info(
+            "task={} waits, because the container of task {} still writes to its volume; run swarm4j doctor if this lasts",
+            name,
+            writer.get());
+        progress.accept(new Reason.AwaitingPredecessor(writer.get()));
+      }
+      Times.sleep(WRITER_POLL_MILLIS);
     }
   }
 
@@ -241,6 +283,7 @@ final class DockerContainer extends EngineTask {
       throw startFailed(failure);
     }
     server.startFailures().reset();
+    guard.started(found);
     Integer pid = found.getState().getPid();
     if (pid != null && pid > 0) {
       TaskContext task = requireContext();
@@ -248,7 +291,13 @@ final class DockerContainer extends EngineTask {
           // Skips a predefined network such as "host", which belongs to the node and must never be
           // reconfigured.
           == null) {
-        server.networking().started(task, pid);
+        // A task that fails here is never stopped by the agent, although its container runs.
+        try {
+          server.networking().started(task, pid);
+        } catch (RuntimeException failure) {
+          forceToEnd();
+          throw failure;
+        }
       }
     }
     if (requireContext().service().mode().isJob()) {
@@ -343,12 +392,34 @@ final class DockerContainer extends EngineTask {
   @Override
   protected void askToEnd() {
     lifecycle.signal();
-    send(details.stopSignal());
+    // Many programs take a second signal as the order to exit at once.
+    if (!guard.wasSignalled()) {
+      send(details.stopSignal());
+    }
   }
 
   @Override
   protected void forceToEnd() {
+    killed = true;
     send("SIGKILL");
+  }
+
+  /**
+   * Checks whether the container should not be running, because it was killed or its task has
+   * ended.
+   */
+  boolean isOver() {
+    return killed || lifecycle.hasEnded();
+  }
+
+  @Override
+  public CompletableFuture<String> defect() {
+    return guard.defect();
+  }
+
+  @Override
+  public void endRecorded() {
+    endRecorded = true;
   }
 
   private void send(String signal) {
@@ -361,7 +432,9 @@ final class DockerContainer extends EngineTask {
               Optional.ofNullable(details.meter())
                   .flatMap(ContainerMeter::fromFiles)
                   .ifPresent(lastUsage::note);
-              return tools.onEngine().kill(containerId(), signal);
+              tools.onEngine().kill(containerId(), signal);
+              guard.signalled();
+              return true;
             },
             () -> !lifecycle.hasEnded())
         .whenComplete(
@@ -389,7 +462,7 @@ final class DockerContainer extends EngineTask {
     return onEngine()
         .thenCompose(
             found ->
-                found.isPresent()
+                found.isPresent() && !(endRecorded && registry.keepsEnded())
                     ? server.removals().remove(found.get(), task(), containerName()).gone()
                     : CompletableFuture.completedFuture(null))
         .thenCompose(gone -> onWorker(() -> registry.removed(this, id)));
@@ -416,6 +489,32 @@ final class DockerContainer extends EngineTask {
 
   // --- Engine events ---
 
+  void onEngineEvent(String which, Event event) {
+    switch (Objects.requireNonNullElse(event.getAction(), "")) {
+      case "destroy" -> gone(which);
+      case "die" -> died(EngineWatch.exitCode(event));
+      case "kill" -> mayBeRestarting = isWanted() && !isAlwaysRestarted();
+      case "start" -> {
+        if (hasDied || lifecycle.hasEnded()) { // Otherwise this runtime has started it.
+          poll();
+        }
+      }
+      default -> poll();
+    }
+  }
+
+  /** Checks whether the container has neither ended nor been told to stop. */
+  boolean isWanted() {
+    return !killed && lifecycle.ending() == Ending.NONE;
+  }
+
+  private boolean isAlwaysRestarted() {
+    return context != null
+        && !context.service().mode().isJob()
+        && context.service().task().effectiveRestart().condition()
+            == RestartPolicy.RestartCondition.ANY;
+  }
+
   /**
    * Handles the engine's event that the container's program has exited.
    *
@@ -427,7 +526,8 @@ final class DockerContainer extends EngineTask {
    *
    * @param code the exit code, or null if the event did not include it
    */
-  void died(@Nullable Integer code) {
+  private void died(@Nullable Integer code) {
+    hasDied = true;
     Ending ending = lifecycle.ending();
     boolean expected = ending == Ending.SIGNALLED || ending == Ending.EXITED;
     if (code == null || code == KILLED || details.exclusive() || !expected) {
@@ -481,10 +581,23 @@ final class DockerContainer extends EngineTask {
   }
 
   private void poll(InspectContainerResponse found) {
+    guard.check(found);
     InspectContainerResponse.ContainerState state = found.getState();
     String status = Objects.requireNonNullElse(state.getStatus(), "");
     if (status.equals("exited") || status.equals("dead")) {
       if (lifecycle.hasEnded()) {
+        return;
+      }
+      if (mayBeRestarting) {
+        // Another client has signalled the container. If that was docker restart, the exit must not
+        // count as the task's result, for which the restart policy might allow no replacement.
+        loop()
+            .schedule(
+                RESTART_GAP,
+                () -> {
+                  mayBeRestarting = false;
+                  poll();
+                });
         return;
       }
       Exit exit = exitOf(found);
@@ -502,7 +615,7 @@ final class DockerContainer extends EngineTask {
    * container's real exit code is unknown in that case. Does nothing if the container had not
    * started yet, because starting the task then creates a new container.
    */
-  void gone(@Nullable String which) {
+  private void gone(@Nullable String which) {
     if (Objects.equals(which, id) && lifecycle.disappear()) {
       server.cleanup().ended(task());
       hasEnded(new Exit(KILLED, false, "the container was removed from the engine"));

@@ -61,9 +61,9 @@ public final class EngineVolumes {
    * of that scope. The call fails if a running container uses one of the volumes.
    */
   public static void delete(
-      EngineConnection engine, String owner, @Nullable ScopeId scope, String name) {
+      EngineConnection engine, OwnedContainers owned, @Nullable ScopeId scope, String name) {
     if (scope == null) {
-      delete(engine, owner, name);
+      delete(engine, owned, name);
       return;
     }
     List<InspectVolumeResponse> found =
@@ -77,7 +77,7 @@ public final class EngineVolumes {
       // The name has the form <scope>_<scope id>_<name> (see ContainerMounts).
       String[] parts = volume.getName().split("_", 3);
       if (name.isEmpty() || (parts.length == 3 && parts[2].equals(name))) {
-        delete(engine, owner, volume.getName());
+        delete(engine, owned, volume.getName());
       }
     }
   }
@@ -86,17 +86,19 @@ public final class EngineVolumes {
    * Deletes a volume after removing this node's stopped containers that use it. Those containers
    * are normally kept for their logs, and would prevent the deletion.
    */
-  private static void delete(EngineConnection engine, String owner, String volume) {
+  private static void delete(EngineConnection engine, OwnedContainers owned, String volume) {
     List<Container> ended =
         engine
             .calls()
             .listContainersCmd()
             .withShowAll(true)
-            .withLabelFilter(ContainerLabels.of(owner))
+            .withLabelFilter(List.of(ContainerLabels.OWNER))
             .withVolumeFilter(List.of(volume))
             .withStatusFilter(List.of("created", "exited", "dead"))
             .exec();
-    ended.forEach(container -> engine.calls().removeContainerCmd(container.getId()).exec());
+    ended.stream()
+        .filter(container -> owned.isOwn(container.getLabels()))
+        .forEach(container -> engine.calls().removeContainerCmd(container.getId()).exec());
     try {
       engine.calls().removeVolumeCmd(volume).exec();
     } catch (NotFoundException gone) {

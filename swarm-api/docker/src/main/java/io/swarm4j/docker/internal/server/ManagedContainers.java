@@ -6,13 +6,14 @@ import com.github.dockerjava.api.model.EventActor;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.OpenContainers;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.docker.internal.client.EngineWatch;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public final class ManagedContainers {
   private final Map<TaskId, StandaloneContainer> guests = new ConcurrentHashMap<>();
   private final OpenContainers<DockerContainer> containers =
       new OpenContainers<>("the Docker runtime");
+  private volatile boolean keepsEnded;
 
   public ManagedContainers(ServerTools server) {
     this.server = server;
@@ -47,6 +49,11 @@ public final class ManagedContainers {
     DockerContainer container = new DockerContainer(task, server, this);
     containers.add(container);
     return container;
+  }
+
+  /** Returns a snapshot of the containers of tasks, by their ids on the engine. */
+  Map<String, DockerContainer> byId() {
+    return new HashMap<>(byId);
   }
 
   void created(String id, DockerContainer container) {
@@ -111,7 +118,9 @@ public final class ManagedContainers {
     }
     String action = Objects.requireNonNullElse(event.getAction(), "");
     DockerContainer container = byId.get(id);
-    if (container == null) {
+    if (container != null) {
+      container.onEngineEvent(id, event);
+    } else if (action.matches("start|die|destroy|health_status.*")) {
       TaskId task = StandaloneLabels.task(actor.getAttributes());
       StandaloneContainer guest = task == null ? null : guests.get(task);
       if (guest != null) {
@@ -120,14 +129,6 @@ public final class ManagedContainers {
       guests.values().stream()
           .filter(each -> each.wasAddedTo(id))
           .forEach(each -> each.onEngineEvent(action));
-      return;
-    }
-    switch (action) {
-      // A start event needs no action, because this runtime started the container itself.
-      case "start" -> {}
-      case "destroy" -> container.gone(id);
-      case "die" -> container.died(EngineWatch.exitCode(event));
-      default -> container.poll();
     }
   }
 
@@ -135,7 +136,14 @@ public final class ManagedContainers {
     KernelNetworking kernel = server.kernel();
     Map<String, String> told = event.getActor() == null ? null : event.getActor().getAttributes();
     String container = told == null ? null : told.get("container");
-    if (container != null) {
+    if ("disconnect".equals(event.getAction())) {
+      // Podman names the container as the actor, and Docker names the network.
+      String actor = event.getActor() == null ? null : event.getActor().getId();
+      Optional.ofNullable(container == null ? actor : container)
+          .map(byId::get)
+          .filter(DockerContainer::isWanted)
+          .ifPresent(DockerContainer::poll);
+    } else if (container != null) {
       guests.values().stream()
           .filter(each -> each.wasAddedTo(container))
           .forEach(StandaloneContainer::expectStart);
@@ -155,8 +163,18 @@ public final class ManagedContainers {
     return containers.shut();
   }
 
-  /** Removes all containers, and waits up to 30 seconds until they are gone. */
-  public void removeAll() {
+  /**
+   * Removes all containers, and waits up to 30 seconds until they are gone.
+   *
+   * @param keepEnded whether the containers of tasks whose end the leader has stored stay on the
+   *     engine. Their secrets and networks are released anyway
+   */
+  public void removeAll(boolean keepEnded) {
+    keepsEnded = keepEnded;
     containers.removeAll(server.common().loop(), CLOSE_LIMIT);
+  }
+
+  boolean keepsEnded() {
+    return keepsEnded;
   }
 }

@@ -19,9 +19,11 @@ import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.ContainerPlan;
 import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.EngineContainers;
+import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec.LogDriver;
 import io.swarm4j.network.NetworkLookup;
@@ -41,10 +43,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates and finds the containers of one node on a container engine.
  *
- * <p>This class has no mutable state. The engine is the only record of the containers, which are
- * recognized by the node's owner label. All methods that call the engine block, and must not run on
- * a loop. They do not retry, but are written so that a caller can repeat them after a lost
- * response.
+ * <p>A container belongs to the node if its labels have the node's owner or the node's id. The id
+ * outlasts a change of the node's name or data directory, and the owner outlasts a rejoin or a
+ * restore, which changes the id.
+ *
+ * <p>All methods that call the engine block, and must not run on a loop. They do not retry, but are
+ * written so that a caller can repeat them after a lost response.
  */
 public final class OwnedContainers {
   private static final Logger LOG = LoggerFactory.getLogger(OwnedContainers.class);
@@ -57,6 +61,7 @@ public final class OwnedContainers {
   private final Supplier<EngineSettings> settings;
   private final Supplier<LogDriver> logDriver;
   private final @Nullable SocketMounts socket;
+  private volatile @Nullable NodeId node;
 
   public OwnedContainers(
       String owner,
@@ -80,16 +85,46 @@ public final class OwnedContainers {
     return owner;
   }
 
-  /**
-   * Returns all containers that are labeled as belonging to this node, in any state, newest first.
-   */
-  public List<Container> all() {
+  public void identify(NodeId id) {
+    node = id;
+  }
+
+  @Nullable NodeId node() {
+    return node;
+  }
+
+  boolean isOwn(Map<String, String> labels) {
+    return owner.equals(labels.get(ContainerLabels.OWNER))
+        || ContainerLabels.node(labels).filter(id -> id.equals(node)).isPresent();
+  }
+
+  /** Returns the containers that any node has labeled, in any state, newest first. */
+  public List<Container> ofAnyNode() {
     return engine
         .calls()
         .listContainersCmd()
         .withShowAll(true)
-        .withLabelFilter(ContainerLabels.of(owner))
+        .withLabelFilter(List.of(ContainerLabels.OWNER))
         .exec();
+  }
+
+  /**
+   * Returns the containers that are labeled as belonging to this node, in any state, newest first.
+   */
+  List<Container> all() {
+    return ofAnyNode().stream()
+        .filter(found -> isOwn(found.getLabels()) || isOwnStandalone(found))
+        .toList();
+  }
+
+  /**
+   * Checks whether a standalone container, whose labels have no node id, is on an overlay network
+   * of this node. Only one node of a host can run the kernel's data plane.
+   */
+  private boolean isOwnStandalone(Container found) {
+    return networking instanceof KernelNetworking
+        && StandaloneEndpoints.isOnOverlay(found)
+        && StandaloneLabels.task(found.getLabels()) != null;
   }
 
   /**
@@ -141,7 +176,7 @@ public final class OwnedContainers {
    * which nothing listens any more.
    */
   boolean hasDeadSocket(InspectContainerResponse found) {
-    return socket != null && EngineContainers.runs(found) && socket.isMountedBy(found);
+    return socket != null && EngineContainers.runs(found) && SocketMounts.isMountedBy(found);
   }
 
   private String create(TaskContext task, List<Mount> mounts) {
@@ -197,7 +232,8 @@ public final class OwnedContainers {
       Map<String, String> labels =
           Objects.requireNonNullElse(holder.getConfig().getLabels(), Map.of());
       boolean ours =
-          ContainerLabels.task(owner, labels).filter(task.task().id()::equals).isPresent();
+          isOwn(labels)
+              && ContainerLabels.task(labels).filter(task.task().id()::equals).isPresent();
       if (!ours) {
         throw taken;
       }
@@ -222,17 +258,19 @@ public final class OwnedContainers {
    * this node.
    *
    * <p>The labels are not sufficient, because {@code docker commit} and tools that clone containers
-   * copy them. The container must also have the task's name or be connected to an overlay network
-   * of the swarm.
+   * copy them. The container must also have the task's name, be connected to an overlay network of
+   * the swarm, or be named in the task's {@link ContainerNote}.
    */
   Optional<TaskId> task(Container found) {
     boolean hasPlaceOfTask =
         StandaloneLabels.task(found.getLabels()) == null && StandaloneEndpoints.isOnOverlay(found);
-    return ContainerLabels.task(owner, found.getLabels())
+    return ContainerLabels.task(found.getLabels())
+        .filter(task -> isOwn(found.getLabels()))
         .filter(
             task ->
                 hasPlaceOfTask
-                    || Stream.of(found.getNames()).anyMatch(name -> name.endsWith("." + task)));
+                    || Stream.of(found.getNames()).anyMatch(name -> name.endsWith("." + task))
+                    || files.note(task, found.getId(), found.getLabels()).isPresent());
   }
 
   /**

@@ -15,10 +15,9 @@ import java.util.concurrent.TimeUnit;
  * Gives the node's API socket to the tasks that mount the engine's socket.
  *
  * @param file the path of the node's socket
- * @param former the path at which Swarm4J 0.2.0 placed the socket
  * @param served opens when the node listens on its socket
  */
-public record SocketMounts(Path ofEngine, Path file, Path former, CountDownLatch served) {
+public record SocketMounts(Path ofEngine, Path file, CountDownLatch served) {
   private static final int TIMEOUT_SECONDS = 30;
 
   /**
@@ -64,13 +63,13 @@ public record SocketMounts(Path ofEngine, Path file, Path former, CountDownLatch
   }
 
   /**
-   * Returns whether a container has a mount of this socket. A container that was started before the
-   * node restarted still has the old socket mounted, on which nothing listens any more.
+   * Returns whether a container has a mount of a node's socket. A container that was started before
+   * the node restarted still has the old socket mounted, on which nothing listens any more.
    */
-  boolean isMountedBy(InspectContainerResponse container) {
+  static boolean isMountedBy(InspectContainerResponse container) {
     return container.getMounts() != null
         && container.getMounts().stream()
             .map(mount -> String.valueOf(mount.getSource()))
-            .anyMatch(List.of(file().toString(), former.toString())::contains);
+            .anyMatch(source -> source.startsWith(MemoryFolder.MEMORY + "/swarm4j-socket-"));
   }
 }

@@ -7,6 +7,7 @@ import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.internal.client.EngineDescription;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineSettings;
+import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.model.FileTarget;
@@ -22,14 +23,18 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the secrets and configs of a node's containers as files in {@code /dev/shm}, from where
@@ -38,8 +43,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TaskFiles {
   private static final String PURPOSE = "docker";
+  private static final String NOTE = "container.properties";
+  private static final Logger LOG = LoggerFactory.getLogger(TaskFiles.class);
 
   private final EngineAddress engine;
+  private final EngineDescription.Identity identity;
   private final Path root;
 
   /** The container engine's data directory, or null if this process cannot see it. */
@@ -47,7 +55,8 @@ public final class TaskFiles {
 
   /**
    * The directories of tasks adopted after a restart whose files are outside {@link #root}, for
-   * example in the shared directory that Swarm4J 0.2.0 used.
+   * example in the directory of the node's former name, or in the shared directory that Swarm4J
+   * 0.2.0 used.
    */
   private final Map<TaskId, Path> elsewhere = new ConcurrentHashMap<>();
 
@@ -56,7 +65,8 @@ public final class TaskFiles {
 
   public TaskFiles(EngineAddress engine, EngineDescription.Identity identity, String owner) {
     this.engine = engine;
-    this.root = MemoryFolder.of(PURPOSE, owner, identity.id(), identity.root());
+    this.identity = identity;
+    this.root = rootOf(owner);
     this.containers =
         isPossible() && !identity.root().isEmpty() && Files.exists(Path.of(identity.root()))
             ? Path.of(identity.root())
@@ -66,9 +76,14 @@ public final class TaskFiles {
   /**
    * Remembers where the secret and config files of a container are stored, if they are outside the
    * directory that this node uses now. Called when the node adopts an existing container. The
-   * location is taken from the source paths of the container's mounts.
+   * location is taken from the source paths of the container's mounts, or else from its owner
+   * label.
    */
-  void found(TaskId task, List<String> mountSources) {
+  void found(TaskId task, Map<String, String> labels, List<String> mountSources) {
+    Path labeled = rootOf(labels.getOrDefault(ContainerLabels.OWNER, ""));
+    if (!labeled.equals(root)) {
+      elsewhere.put(task, labeled.resolve(task.toString()));
+    }
     Pattern own =
         Pattern.compile(MemoryFolder.MEMORY + "/swarm4j-" + PURPOSE + "-[-0-9a-f]+/" + task + "/");
     for (String source : mountSources) {
@@ -76,6 +91,44 @@ public final class TaskFiles {
       if (folder.lookingAt() && !Path.of(source).startsWith(root)) {
         elsewhere.put(task, Path.of(folder.group()));
       }
+    }
+  }
+
+  private Path rootOf(String owner) {
+    return MemoryFolder.of(PURPOSE, owner, identity.id(), identity.root());
+  }
+
+  /** Returns the note that this node has stored about exactly this container of a task. */
+  Optional<ContainerNote> note(TaskId task, String container, Map<String, String> labels) {
+    Path labeled = rootOf(labels.getOrDefault(ContainerLabels.OWNER, "")).resolve(task.toString());
+    Path folder = elsewhere.getOrDefault(task, labeled);
+    try {
+      String text = Files.readString(folder.resolve(NOTE));
+      MemoryFolder.create(
+          folder.resolve("..").normalize()); // This fails if another user owns the directory.
+      return Optional.of(ContainerNote.parse(text))
+          .filter(note -> note.container().equals(container));
+    } catch (IOException absent) {
+      return Optional.empty();
+    }
+  }
+
+  /** Stores a note beside the task's secrets, if that is possible. It is deleted with them. */
+  void save(TaskId task, ContainerNote note) {
+    if (!isPossible()) {
+      return;
+    }
+    Path folder = folder(task);
+    try {
+      MemoryFolder.create(folder.resolve("..").normalize());
+      claim();
+      Folders.createPrivate(folder);
+      Files.move(
+          Files.writeString(folder.resolve(NOTE + ".new"), note.text()),
+          folder.resolve(NOTE),
+          StandardCopyOption.ATOMIC_MOVE);
+    } catch (IOException failure) {
+      LOG.debug("the note about the container of task={} could not be stored", task, failure);
     }
   }
 
@@ -180,6 +233,7 @@ public final class TaskFiles {
   private static void deleteIfEmpty(Path folder) {
     try {
       Files.deleteIfExists(folder);
+      Files.deleteIfExists(OwnedFolders.record(folder));
     } catch (DirectoryNotEmptyException used) {
       // Keeps the directory, because other tasks, possibly of another node, still use it.
     } catch (IOException failure) {

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,7 +38,7 @@ class EngineWatchTest {
     try (Loop loop = time.newLoop("watch");
         BlockingWork work = new BlockingWork(time, "watch", loop);
         EngineConnection engine = EngineConnection.open(address, LIMIT);
-        EngineWatch watch = new EngineWatch(engine, Map.of(), LIMIT, loop, work, new FailsOnce())) {
+        EngineWatch watch = new EngineWatch(engine, LIMIT, loop, work, new FailsOnce())) {
       watch.start();
 
       assertThat(received.get(LIMIT.toSeconds(), TimeUnit.SECONDS).getAction()).isEqualTo("die");

@@ -1,0 +1,172 @@
+package io.swarm4j.docker.internal.server;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.exception.DockerException;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.container.ContainerLabels;
+import io.swarm4j.docker.internal.container.ContainerNames;
+import io.swarm4j.docker.internal.container.EngineContainers;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Responds to what other clients of the engine do to the container of one task. It undoes a rename
+ * or a lasting pause, and kills the container if it is started after its task has ended. A restart
+ * or the loss of a network is a <em>defect</em>, for which the agent replaces the task.
+ *
+ * <p>The guard compares each inspection with the container's {@link ContainerNote} instead of
+ * interpreting events, so it also notices what happened while the node had no process or no
+ * connection. This class is thread-safe.
+ */
+final class ContainerGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(ContainerGuard.class);
+
+  /**
+   * How long a container may be paused. A short pause is normal, for example during {@code docker
+   * commit}.
+   */
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
+
+  private final TaskId task;
+  private final ServerTools server;
+  private final ContainerLifecycle lifecycle;
+  private final CompletableFuture<String> defect = new CompletableFuture<>();
+  private @Nullable ContainerNote note;
+  private @Nullable Timer resumption;
+
+  ContainerGuard(TaskId task, ServerTools server, ContainerLifecycle lifecycle) {
+    this.task = task;
+    this.server = server;
+    this.lifecycle = lifecycle;
+  }
+
+  CompletableFuture<String> defect() {
+    return defect;
+  }
+
+  /** Begins to guard a container that this process has started. */
+  synchronized void started(InspectContainerResponse found) {
+    save(ContainerNote.of(found));
+  }
+
+  /** Begins to guard a container from a previous run of the node. */
+  synchronized void adopted(InspectContainerResponse found) {
+    if (!EngineContainers.runs(found)) {
+      note = ContainerNote.of(found);
+      return;
+    }
+    save(
+        server
+            .files()
+            .note(task, found.getId(), labels(found))
+            .orElseGet(() -> ContainerNote.of(found)));
+    if (server.owned().hasDeadSocket(found)) {
+      defect.complete("the container mounts the API socket of the node's previous process");
+    }
+  }
+
+  private static Map<String, String> labels(InspectContainerResponse found) {
+    return Objects.requireNonNullElse(found.getConfig().getLabels(), Map.of());
+  }
+
+  private void save(ContainerNote changed) {
+    note = changed;
+    // The lock keeps the task from ending, which deletes its files, while the note is written.
+    synchronized (lifecycle) {
+      if (!lifecycle.hasEnded()) {
+        server.files().save(task, changed);
+      }
+    }
+  }
+
+  /** Checks whether any process of the node has sent the stop signal. */
+  synchronized boolean wasSignalled() {
+    return note != null && note.signalled();
+  }
+
+  synchronized void signalled() {
+    if (note != null) {
+      save(note.afterSignal());
+    }
+  }
+
+  /** Compares an inspection with the state at the start, and begins the necessary repairs. */
+  synchronized void check(InspectContainerResponse found) {
+    if (note == null) {
+      return;
+    }
+    String id = found.getId();
+    DockerClient calls = server.common().engine().calls();
+    String name = ContainerLabels.name(labels(found));
+    if (name.endsWith("." + task) && !name.equals(ContainerNames.shown(found.getName()))) {
+      repair(
+          found,
+          "was renamed, and gets its name back",
+          () -> calls.renameContainerCmd(id).withName(name).exec());
+    }
+    boolean paused = Boolean.TRUE.equals(found.getState().getPaused());
+    if (paused && resumption == null) {
+      resumption = server.common().loop().schedule(MAX_PAUSE, () -> resume(found));
+    } else if (!paused && resumption != null) {
+      resumption.cancel();
+      resumption = null;
+    }
+    if (!EngineContainers.runs(found)) {
+      return;
+    }
+    if (!note.isRestarted(found)) {
+      note.lostNetwork(found)
+          .ifPresent(
+              network ->
+                  defect.complete(
+                      "the container was disconnected from network " + network + " at the engine"));
+    } else if (lifecycle.hasEnded()) {
+      // It gets no grace period, because its successor may already use the same volumes.
+      repair(
+          found,
+          "was started after its task had ended, and is killed",
+          () -> server.common().onEngine().kill(id, "SIGKILL"));
+    } else {
+      defect.complete("the container was restarted at the engine");
+    }
+  }
+
+  private synchronized void resume(InspectContainerResponse paused) {
+    resumption = null;
+    repair(
+        paused,
+        "was paused, and is resumed",
+        () -> server.common().engine().calls().unpauseContainerCmd(paused.getId()).exec());
+  }
+
+  /**
+   * Makes a call to the engine. A refusal is not retried, because it usually means that the
+   * container has changed again.
+   */
+  private void repair(InspectContainerResponse found, String description, Runnable call) {
+    String name = ContainerNames.shown(found.getName());
+    LOG.warn("container={} {}", name, description);
+    server
+        .signals()
+        .getRetryingServerErrors(
+            "the repair of container " + name,
+            () -> {
+              try {
+                call.run();
+              } catch (DockerException refused) {
+                LOG.info(
+                    "container={} could not be repaired: {}", name, EngineFailures.text(refused));
+              }
+              return true;
+            },
+            () -> true);
+  }
+}
