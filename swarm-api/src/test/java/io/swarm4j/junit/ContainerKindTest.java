@@ -85,8 +85,11 @@ class ContainerKindTest {
       Swarm swarm, Faults faults) throws IOException {
     int port = Integer.getInteger("broker.port");
     try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      client.getOutputStream().write(HexFormat.of().parseHex("0000000400120004"));
-      assertThat(ByteBuffer.wrap(client.getInputStream().readNBytes(13)).getInt(9)).isEqualTo(port);
+      String apiVersions = "000000080012000400000001";
+      String metadata = "000000080003000c00000002";
+      client.getOutputStream().write(HexFormat.of().parseHex(apiVersions + metadata));
+      assertThat(ByteBuffer.wrap(client.getInputStream().readNBytes(21)).getInt(17))
+          .isEqualTo(port);
     }
 
     String callApp = get("app", 8080).replace("timeout 1", "timeout 30");

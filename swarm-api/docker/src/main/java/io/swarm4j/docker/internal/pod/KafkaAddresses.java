@@ -12,6 +12,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -20,9 +22,10 @@ import java.util.regex.Pattern;
  * The broker's settings are left alone, because they can be in any variable or file, and some
  * images derive their listeners from them.
  *
- * <p>Kafka writes an address as a host name followed by a port of four bytes, so the replacement
- * needs no parser. The same bytes could be data in another protocol. A connection is therefore
- * changed only if it begins with the request ApiVersions, as that of every Kafka client does.
+ * <p>Kafka writes an address as a host name followed by a port of four bytes, so only the headers
+ * of messages are parsed. The same bytes could be a user's data. A connection is therefore changed
+ * only if it begins with the request ApiVersions, as that of every Kafka client does, and only in
+ * the responses that advertise brokers and have no records.
  */
 final class KafkaAddresses {
   private static final List<ByteBuffer> HOSTS =
@@ -32,12 +35,23 @@ final class KafkaAddresses {
   private static final int API_VERSIONS = 18;
   private static final int MAX_FIRST_REQUEST = 1024;
 
+  /** The requests Metadata, FindCoordinator, DescribeQuorum and DescribeCluster. */
+  private static final Set<Integer> ASK_FOR_BROKERS = Set.of(3, 10, 55, 60);
+
   private final Map<Integer, Integer> replacements;
 
-  /** The size, the type and the version of the first request. */
-  private final ByteBuffer beginning = ByteBuffer.allocate(8);
+  /** The header of a request has its size, type, version and correlation id. */
+  private final Messages requests = new Messages(12);
+
+  /** The header of a response has its size and correlation id. */
+  private final Messages responses = new Messages(8);
+
+  /** The correlation ids of the unanswered requests for brokers. */
+  private final Set<Integer> awaited = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isKafka;
+  private boolean hasBegun;
+  private boolean advertises;
 
   /**
    * Takes the port at which the test reaches a broker, for each port that a broker may advertise.
@@ -72,24 +86,70 @@ final class KafkaAddresses {
 
   /** Examines data from the client. Must be called by one thread. */
   void sent(ByteBuffer data) {
-    if (beginning.hasRemaining()) {
-      beginning.put(data.slice(0, Math.min(data.limit(), beginning.remaining())));
+    if (!replacements.isEmpty() && (isKafka || !hasBegun)) {
+      requests.split(data, this::requested, body -> {});
+    }
+  }
+
+  private void requested(ByteBuffer header) {
+    int type = header.getShort(4);
+    if (!hasBegun) {
+      hasBegun = true;
       isKafka =
-          !beginning.hasRemaining()
-              && Integer.compareUnsigned(beginning.getInt(0), MAX_FIRST_REQUEST) < 0
-              && beginning.getShort(4) == API_VERSIONS
-              && beginning.get(6) == 0;
+          Integer.compareUnsigned(header.getInt(0), MAX_FIRST_REQUEST) < 0
+              && type == API_VERSIONS
+              && header.get(6) == 0;
+    } else if (isKafka && ASK_FOR_BROKERS.contains(type)) {
+      awaited.add(header.getInt(8));
     }
   }
 
   /** Replaces the ports in data from the broker. */
   void received(ByteBuffer data) {
-    if (!isKafka || replacements.isEmpty()) {
+    if (isKafka) {
+      responses.split(
+          data, header -> advertises = awaited.remove(header.getInt(4)), this::replacePorts);
+    }
+  }
+
+  private void replacePorts(ByteBuffer data) {
+    if (!advertises) {
       return;
     }
     for (int port = HOST_BYTES; port + Integer.BYTES <= data.limit(); port++) {
       if (data.getShort(port) == 0 && HOSTS.contains(data.slice(port - HOST_BYTES, HOST_BYTES))) {
         data.putInt(port, replacements.getOrDefault(data.getInt(port), data.getInt(port)));
+      }
+    }
+  }
+
+  /** Divides one direction of a connection into messages, each of which begins with its size. */
+  private static final class Messages {
+    private final ByteBuffer header;
+    private long bodyLeft;
+
+    Messages(int headerBytes) {
+      header = ByteBuffer.allocate(headerBytes);
+    }
+
+    void split(ByteBuffer data, Consumer<ByteBuffer> onHeader, Consumer<ByteBuffer> onPartOfBody) {
+      int at = 0;
+      while (at < data.limit()) {
+        if (bodyLeft > 0) {
+          int count = (int) Math.min(bodyLeft, data.limit() - at);
+          onPartOfBody.accept(data.slice(at, count));
+          at += count;
+          bodyLeft -= count;
+        } else if (header.put(data.get(at++)).position() >= Integer.BYTES) {
+          long left = Integer.toUnsignedLong(header.getInt(0)) + Integer.BYTES - header.position();
+          if (!header.hasRemaining()) {
+            onHeader.accept(header);
+            bodyLeft = left;
+            header.clear();
+          } else if (left == 0) {
+            header.clear(); // A raw SASL token can be shorter than a header.
+          }
+        }
       }
     }
   }

@@ -10,30 +10,39 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KafkaAddressesTest {
-  private static final String KAFKA = "0000003000120004";
-  private static final String POSTGRES = "0000003000030000";
+  private static final String KAFKA = "000000080012000400000001";
+  private static final String POSTGRES = "000000080003000000000001";
+  private static final String METADATA = "0000000a0003000c00000002ffff";
+  private static final String COORDINATOR = "0000000a000a000400000002ffff";
+  private static final String FETCH = "0000000a0001000c00000002ffff";
+  private static final String LATER_METADATA = "0000000a0003000c00000003ffff";
 
   @ParameterizedTest
   @CsvSource({
-    KAFKA + ", localhost, 9092, 41000",
-    KAFKA + ", 127.0.0.1, 9092, 41000",
-    KAFKA + ", localhost, 9093, 9093",
-    KAFKA + ", the-broker, 9092, 9092",
-    POSTGRES + ", localhost, 9092, 9092"
+    KAFKA + METADATA + ", localhost, 9092, 41000",
+    KAFKA + COORDINATOR + ", 127.0.0.1, 9092, 41000",
+    KAFKA + METADATA + ", localhost, 9093, 9093",
+    KAFKA + METADATA + ", the-broker, 9092, 9092",
+    KAFKA + FETCH + LATER_METADATA + ", localhost, 9092, 9092",
+    POSTGRES + KAFKA + METADATA + ", localhost, 9092, 9092"
   })
-  void onlyAMovedPortOfLocalhostOnAKafkaConnectionIsReplaced(
-      String firstRequest, String host, int advertised, int expected) {
+  void onlyAMovedPortOfLocalhostInAListOfKafkaBrokersIsReplaced(
+      String requests, String host, int advertised, int expected) {
     KafkaAddresses connection = new KafkaAddresses(Map.of(9092, 41000));
-    ByteBuffer response =
-        ByteBuffer.allocate(host.length() + 4)
-            .put(host.getBytes(US_ASCII))
-            .putInt(advertised)
-            .flip();
+    ByteBuffer responses = ByteBuffer.allocate(64).putInt(8).putInt(1).putInt(0);
+    responses
+        .putInt(host.length() + 8)
+        .putInt(2)
+        .put(host.getBytes(US_ASCII))
+        .putInt(advertised)
+        .flip();
 
-    connection.sent(ByteBuffer.wrap(HexFormat.of().parseHex(firstRequest)));
-    connection.sent(ByteBuffer.wrap(HexFormat.of().parseHex(KAFKA)));
-    connection.received(response);
+    for (byte each : HexFormat.of().parseHex(requests)) {
+      connection.sent(ByteBuffer.wrap(new byte[] {each}));
+    }
+    connection.received(responses.slice(0, 10));
+    connection.received(responses.slice(10, responses.limit() - 10));
 
-    assertThat(response.getInt(host.length())).isEqualTo(expected);
+    assertThat(responses.getInt(responses.limit() - 4)).isEqualTo(expected);
   }
 }
