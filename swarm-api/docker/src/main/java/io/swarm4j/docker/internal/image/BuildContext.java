@@ -9,7 +9,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,10 +55,26 @@ public final class BuildContext {
   }
 
   private static Rule rule(String line) {
-    String path = line.replaceFirst("^!?\\s*(\\.?/)*", "").replaceFirst("/+$", "");
+    String path = cleaned(line.replaceFirst("^!\\s*", ""));
     String regex =
         WILDCARD.matcher(path).replaceAll(part -> Matcher.quoteReplacement(regex(part.group())));
     return new Rule(Pattern.compile(regex + "(/.*)?"), !line.startsWith("!"));
+  }
+
+  /** Removes empty segments and resolves {@code .} and {@code ..}, as Docker does for each rule. */
+  private static String cleaned(String path) {
+    Deque<String> segments = new ArrayDeque<>();
+    for (String segment : path.split("/", -1)) {
+      boolean goesUp =
+          segment.equals("..")
+              && (segments.isEmpty() ? path.startsWith("/") : !segments.getLast().equals(".."));
+      if (goesUp) {
+        segments.pollLast();
+      } else if (!segment.isEmpty() && !segment.equals(".")) {
+        segments.add(segment);
+      }
+    }
+    return String.join("/", segments);
   }
 
   private static String regex(String part) {

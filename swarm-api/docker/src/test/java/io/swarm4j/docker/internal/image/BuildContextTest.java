@@ -26,6 +26,8 @@ class BuildContextTest {
         "*.md               | src/b.md target/app.jar target/x.txt",
         "**/*.md            | target/app.jar target/x.txt",
         "/target/;./?.md    | src/b.md",
+        "src//b.md;../a.md  | a.md target/app.jar target/x.txt",
+        "src/./../target/.  | a.md src/b.md",
         "*;!target/*.jar    | target/app.jar",
         "**;!src;src/[a-c]* | ''"
       })
