@@ -24,6 +24,8 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
   private static final int SMALLEST_RANGE = 28;
   private static final String BUILD = "build";
   private static final String NETWORK_MODE = "network_mode";
+  private static final String PULL_POLICIES =
+      "always|never|missing|if_not_present|build|refresh|daily|weekly|every_\\w+";
   private static final List<String> TEXTS =
       List.of("platform", "pull_policy", "cgroup", "cpuset", "runtime", "domainname");
   private static final List<String> SIZES = List.of("shm_size", "mem_reservation");
@@ -107,7 +109,15 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
   /** Adds a key to the settings, and returns false if the engine cannot take the key. */
   private boolean read(String key, Value value, Map<String, @Nullable Object> settings) {
     String text = reading.interpolateQuietly(value.node());
-    if (TEXTS.contains(key) || (key.matches("ipc|pid") && text.matches("host|private|shareable"))) {
+    if (key.equals("pull_policy") && !text.isEmpty() && !text.matches(PULL_POLICIES)) {
+      value.drop(
+          Code.UNSUPPORTED,
+          text,
+          "the pull policy '"
+              + Value.shorten(text)
+              + "' is unknown; write always, never, missing or build");
+    } else if (TEXTS.contains(key)
+        || (key.matches("ipc|pid") && text.matches("host|private|shareable"))) {
       settings.put(key, value.text());
     } else if (SIZES.contains(key)) {
       settings.put(key, value.bytes());

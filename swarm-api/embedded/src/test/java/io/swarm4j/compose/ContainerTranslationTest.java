@@ -103,4 +103,14 @@ class ContainerTranslationTest {
             () -> read(write("compose.yml", "services: {db: {image: db, shm_size: big}}")))
         .hasMessageContaining("compose.yml:1:38: services.db.shm_size: 'big'");
   }
+
+  @Test
+  void aMisspeltPullPolicyIsAWarningOrInStrictModeAnError() throws IOException {
+    Path file = write("compose.yml", "services: {db: {image: db, pull_policy: allways}}");
+    ComposeOptions strict = ComposeOptions.builder("shop").containers(true).strict(true).build();
+
+    assertThat(read(file).warnings()).hasSize(1);
+    assertThatThrownBy(() -> ComposeFile.read(file, strict))
+        .hasMessageContainingAll("services.db.pull_policy", "write always");
+  }
 }
