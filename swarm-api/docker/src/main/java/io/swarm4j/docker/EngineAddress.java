@@ -2,8 +2,12 @@ package io.swarm4j.docker;
 
 import com.github.dockerjava.core.LocalDirectorySSLConfig;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.UnavailableException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +48,35 @@ public record EngineAddress(URI uri, @Nullable Path certificates) {
   /**
    * Returns a TLS context that uses the files in {@link #certificates}, or null if this address has
    * no certificates.
+   *
+   * @throws UnavailableException if one of the three files is missing or unusable
    */
   public @Nullable SSLContext tls() {
-    return certificates == null
-        ? null
-        : new LocalDirectorySSLConfig(certificates.toString()).getSSLContext();
+    if (certificates == null) {
+      return null;
+    }
+    for (String name : List.of("ca.pem", "cert.pem", "key.pem")) {
+      // For a missing file, docker-java returns no context, which would mean plain text.
+      if (!Files.isReadable(certificates.resolve(name))) {
+        throw new UnavailableException(unusable(name + " is missing or unreadable"));
+      }
+    }
+    try {
+      return Objects.requireNonNull(
+          new LocalDirectorySSLConfig(certificates.toString()).getSSLContext());
+    } catch (RuntimeException invalid) {
+      throw new UnavailableException(unusable("a file is not a valid certificate or key"), invalid);
+    }
+  }
+
+  private String unusable(String cause) {
+    return "the TLS certificates in "
+        + certificates
+        + " for the engine at "
+        + uri
+        + " cannot be used, because "
+        + cause
+        + "; put ca.pem, cert.pem and key.pem into that directory, or name another one, for example with DOCKER_CERT_PATH";
   }
 
   private static boolean isPipe(URI uri) {

@@ -30,6 +30,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +60,7 @@ public final class EngineConnection implements AutoCloseable {
 
   public static final Duration DEFAULT_ANSWER_LIMIT = Duration.ofSeconds(60);
 
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
+  static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
 
   private final EngineAddress address;
   private final VersionNegotiation versions;
@@ -115,6 +117,11 @@ public final class EngineConnection implements AutoCloseable {
           Transports.isLocal(address) && OperatingSystems.isWindows()
               ? "an engine has a Unix socket only on Linux and macOS, so use its tcp:// address on Windows"
               : "start the engine, or correct its address";
+      if (failure.getCause() instanceof SSLException) {
+        remedy =
+            "check that the engine serves TLS with a certificate for this host, and that it matches the files in "
+                + address.certificates();
+      }
       throw new UnavailableException(
           "no Docker Engine answers at "
               + address
@@ -131,15 +138,13 @@ public final class EngineConnection implements AutoCloseable {
    * because it rejects some configuration files that the docker CLI accepts.
    */
   private static DefaultDockerClientConfig config(EngineAddress address) {
-    DefaultDockerClientConfig.Builder builder =
-        new DefaultDockerClientConfig.Builder()
-            .withDockerHost(address.uri().toString())
-            .withApiVersion(RemoteApiVersion.unknown())
-            .withDockerTlsVerify(address.certificates() != null);
-    if (address.certificates() != null) {
-      builder.withDockerCertPath(address.certificates().toString());
-    }
-    return builder.build();
+    SSLContext tls =
+        Transports.isLocal(address) || Transports.isPipe(address) ? null : address.tls();
+    return new DefaultDockerClientConfig.Builder()
+        .withDockerHost(address.uri().toString())
+        .withApiVersion(RemoteApiVersion.unknown())
+        .withCustomSslConfig(() -> tls)
+        .build();
   }
 
   private static DockerHttpClient http(DockerClientConfig config, @Nullable Duration limit) {

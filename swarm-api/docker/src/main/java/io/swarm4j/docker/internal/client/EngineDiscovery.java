@@ -10,6 +10,7 @@ import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
@@ -39,7 +41,7 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
   }
 
   /**
-   * Returns the address of the engine, without connecting to it.
+   * Returns the address of the engine, without sending it a request.
    *
    * @throws UnavailableException if no setting names an engine and none of the sockets exists, or
    *     if a setting is unusable
@@ -62,7 +64,38 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
     String verify = setting("DOCKER_TLS_VERIFY", user.getProperty("docker.tls.verify", ""));
     String folder =
         setting("DOCKER_CERT_PATH", user.getProperty("docker.cert.path", cliFolder().toString()));
-    return address(host, verify.matches("|0|false") ? null : Path.of(folder));
+    boolean wantsTls =
+        !verify.matches("|0|false")
+            || !setting("DOCKER_TLS", "").matches("|0|false")
+            || isHttps(host);
+    return address(host, wantsTls ? Path.of(folder) : null);
+  }
+
+  private static boolean isHttps(String host) {
+    return host.strip().startsWith("https:");
+  }
+
+  /**
+   * Returns the prefix with which Testcontainers takes the images of Docker Hub from a mirror, or
+   * an empty string.
+   */
+  public String mirrorPrefix() {
+    Properties ofProject = new Properties();
+    ClassLoader loader =
+        Objects.requireNonNullElse(
+            Thread.currentThread().getContextClassLoader(), EngineDiscovery.class.getClassLoader());
+    try (InputStream in = loader.getResourceAsStream("testcontainers.properties")) {
+      if (in != null) {
+        ofProject.load(in);
+      }
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+    String key = "hub.image.name.prefix";
+    String variable = environment.getOrDefault("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX", "");
+    return variable.isBlank()
+        ? testcontainersSettings().getProperty(key, ofProject.getProperty(key, "")).strip()
+        : variable;
   }
 
   private String setting(String name, String otherwise) {
@@ -104,26 +137,46 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
 
   /** Returns the engine that {@code docker context use} has selected, as Colima does. */
   private Optional<EngineAddress> currentContext() {
+    String name = contextName();
+    if (name.isEmpty() || name.equals("default")) {
+      return Optional.empty();
+    }
+    Path contexts = cliFolder().resolve("contexts");
     try {
-      String name = setting("DOCKER_CONTEXT", "");
-      if (name.isEmpty()) {
-        name =
-            JSON.readTree(cliFolder().resolve("config.json").toFile())
-                .path("currentContext")
-                .asText();
-      }
       String id =
           HexFormat.of()
               .formatHex(MessageDigest.getInstance("SHA-256").digest(name.getBytes(UTF_8)));
-      Path contexts = cliFolder().resolve("contexts");
-      JsonNode meta = JSON.readTree(contexts.resolve("meta/" + id + "/meta.json").toFile());
+      JsonNode endpoint =
+          JSON.readTree(contexts.resolve("meta/" + id + "/meta.json").toFile())
+              .at("/Endpoints/docker");
+      String host = endpoint.path("Host").asText();
       Path certificates = contexts.resolve("tls/" + id + "/docker");
-      return Optional.of(
-          address(
-              meta.at("/Endpoints/docker/Host").asText(),
-              Files.isDirectory(certificates) ? certificates : null));
-    } catch (IOException | NoSuchAlgorithmException noContext) {
-      return Optional.empty();
+      boolean wantsTls =
+          !Files.notExists(certificates)
+              || endpoint.path("SkipTLSVerify").asBoolean()
+              || isHttps(host);
+      return Optional.of(address(host, wantsTls ? certificates : null));
+    } catch (IOException | NoSuchAlgorithmException unreadable) {
+      throw new UnavailableException(
+          "the Docker context '"
+              + name
+              + "' does not exist in "
+              + contexts
+              + ", or cannot be read; correct DOCKER_CONTEXT, or select a context with docker context use",
+          unreadable);
+    }
+  }
+
+  private String contextName() {
+    String name = setting("DOCKER_CONTEXT", "");
+    try {
+      return name.isEmpty()
+          ? JSON.readTree(cliFolder().resolve("config.json").toFile())
+              .path("currentContext")
+              .asText("")
+          : name;
+    } catch (IOException noConfiguration) {
+      return "";
     }
   }
 
@@ -139,15 +192,37 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
     }
     sockets.add(home().resolve(".docker/run/docker.sock"));
     sockets.add(home().resolve(".docker/desktop/docker.sock"));
-    return sockets.stream()
-        .filter(Files::exists)
+    return firstListening(sockets);
+  }
+
+  /**
+   * Returns the first socket that accepts a connection. If all sockets are stale, the first of them
+   * is returned, so that the error names it.
+   */
+  static EngineAddress firstListening(List<Path> sockets) {
+    List<EngineAddress> existing =
+        sockets.stream()
+            .filter(Files::exists)
+            .map(socket -> EngineAddress.of("unix://" + socket.toUri().getRawPath()))
+            .toList();
+    return existing.stream()
+        .filter(EngineDiscovery::listens)
         .findFirst()
-        .map(socket -> EngineAddress.of("unix://" + socket.toUri().getRawPath()))
+        .or(() -> existing.stream().findFirst())
         .orElseThrow(
             () ->
                 new UnavailableException(
                     "no container engine was found at "
                         + sockets
                         + "; start Docker or Podman, or set DOCKER_HOST"));
+  }
+
+  private static boolean listens(EngineAddress socket) {
+    try {
+      RawConnection.open(socket).close();
+      return true;
+    } catch (IOException stale) {
+      return false;
+    }
   }
 }

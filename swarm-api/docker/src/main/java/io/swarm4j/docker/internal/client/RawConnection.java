@@ -5,6 +5,7 @@ import io.swarm4j.docker.EngineAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -12,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 
 /**
  * A plain socket connection to the engine whose sending side can be closed separately. docker-java
@@ -51,13 +54,26 @@ interface RawConnection extends AutoCloseable {
   }
 
   private static Socket socket(EngineAddress address) throws IOException {
-    String host = address.uri().getHost();
-    int port = address.uri().getPort();
     SSLContext tls = address.tls();
-    Socket socket =
-        tls == null ? new Socket(host, port) : tls.getSocketFactory().createSocket(host, port);
-    socket.setTcpNoDelay(true);
-    return socket;
+    Socket socket = tls == null ? new Socket() : tls.getSocketFactory().createSocket();
+    int limit = (int) EngineConnection.CONNECT_LIMIT.toMillis();
+    try {
+      socket.setTcpNoDelay(true);
+      socket.connect(
+          new InetSocketAddress(address.uri().getHost(), address.uri().getPort()), limit);
+      if (socket instanceof SSLSocket secure) {
+        SSLParameters parameters = secure.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        secure.setSSLParameters(parameters);
+        secure.setSoTimeout(limit);
+        secure.startHandshake();
+        secure.setSoTimeout(0);
+      }
+      return socket;
+    } catch (IOException | RuntimeException failure) {
+      socket.close();
+      throw failure;
+    }
   }
 
   /** A connection over a TCP or TLS socket. */

@@ -26,8 +26,10 @@ import org.slf4j.LoggerFactory;
  *
  * @param folder the docker CLI's configuration directory
  * @param helpers the prefix of the credential helpers' program names
+ * @param variable the value of {@code DOCKER_AUTH_CONFIG}, whose logins take precedence, or an
+ *     empty string
  */
-public record StoredLogins(Path folder, String helpers) {
+public record StoredLogins(Path folder, String helpers, String variable) {
   private static final Logger LOG = LoggerFactory.getLogger(StoredLogins.class);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final long HELPER_SECONDS = 30;
@@ -43,7 +45,7 @@ public record StoredLogins(Path folder, String helpers) {
    * docker-credential-*} helpers.
    */
   StoredLogins(Path folder) {
-    this(folder, "docker-credential-");
+    this(folder, "docker-credential-", System.getenv().getOrDefault("DOCKER_AUTH_CONFIG", ""));
   }
 
   /**
@@ -101,6 +103,26 @@ public record StoredLogins(Path folder, String helpers) {
    * Returns the stored credentials for an image's registry, or an empty result if there are none.
    */
   Optional<AuthConfig> find(String image) {
+    return inVariable(registry(image)).or(() -> inConfiguration(image));
+  }
+
+  private Optional<AuthConfig> inVariable(String registry) {
+    try {
+      return written(field(JSON.readTree(variable), "auths"), registry);
+    } catch (IOException | IllegalArgumentException unreadable) {
+      LOG.warn(
+          "DOCKER_AUTH_CONFIG is ignored, because {}; correct the variable", reason(unreadable));
+      return Optional.empty();
+    }
+  }
+
+  /** Returns a description without the credentials. */
+  @Override
+  public String toString() {
+    return "StoredLogins[" + folder + "]";
+  }
+
+  private Optional<AuthConfig> inConfiguration(String image) {
     try {
       JsonNode config = config();
       String registry = registry(image);

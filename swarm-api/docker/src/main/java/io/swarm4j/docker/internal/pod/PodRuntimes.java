@@ -218,13 +218,13 @@ final class PodRuntimes implements ContainerRuntimes {
     return ImageSupport.normalized(service.task().container().image());
   }
 
-  private static void awaitAnchor(EngineSession session) throws InterruptedException {
+  private void awaitAnchor(EngineSession session) throws InterruptedException {
     try {
       session.awaitAnchor();
     } catch (ExecutionException failed) {
       throw new UnavailableException(
           "the helper image "
-              + SessionImages.helperName()
+              + parts().images().helperName()
               + " does not work ("
               + EngineFailures.text(failed)
               + "); "

@@ -3,6 +3,7 @@ package io.swarm4j.docker.internal.pod;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.docker.internal.client.EngineDiscovery;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.image.ImageBuild;
 import io.swarm4j.docker.internal.image.ImageStore;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +33,10 @@ final class SessionImages {
   private static final Duration REPORT_PERIOD = Duration.ofSeconds(5);
   private static final String HELPER_PROPERTY = "swarm4j.helper-image";
   private static final String HELPER_VARIABLE = "SWARM4J_HELPER_IMAGE";
-  private static final String DEFAULT_HELPER = "python:3-alpine";
+  private static final String DEFAULT_HELPER = "python:3.13-alpine";
+
+  /** The default of version 0.6.0, which an engine without a registry may have been given. */
+  private static final String FORMER_HELPER = "python:3-alpine";
 
   /** The remedy for a helper image that is missing or does not work. */
   static final String CHOOSE_HELPER =
@@ -52,9 +57,16 @@ final class SessionImages {
     this.tools = tools;
   }
 
-  static String helperName() {
-    return System.getProperty(
-        HELPER_PROPERTY, System.getenv().getOrDefault(HELPER_VARIABLE, DEFAULT_HELPER));
+  String helperName() {
+    String chosen = System.getProperty(HELPER_PROPERTY, System.getenv(HELPER_VARIABLE));
+    if (chosen != null) {
+      return chosen;
+    }
+    String mirror = EngineDiscovery.ofProcess().mirrorPrefix();
+    return Stream.of(mirror + DEFAULT_HELPER, mirror + FORMER_HELPER)
+        .filter(name -> tools.images().find(name).isPresent())
+        .findFirst()
+        .orElse(mirror + DEFAULT_HELPER);
   }
 
   /** Returns the id of the image of helper containers. */

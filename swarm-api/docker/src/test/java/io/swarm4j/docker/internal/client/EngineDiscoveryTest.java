@@ -5,22 +5,34 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.docker.EngineAddress;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EngineDiscoveryTest {
   @TempDir Path home;
   private final Map<String, String> environment = new HashMap<>();
 
   private EngineAddress find() {
+    return discovery().find();
+  }
+
+  private EngineDiscovery discovery() {
     Properties properties = new Properties();
     properties.setProperty("user.home", home.toString());
-    return new EngineDiscovery(properties, environment).find();
+    return new EngineDiscovery(properties, environment);
   }
 
   private void write(String file, String text) throws IOException {
@@ -59,5 +71,41 @@ class EngineDiscoveryTest {
   void anUnsupportedAddressIsNamedWithTheSupportedForms() {
     environment.put("DOCKER_HOST", "ssh://build");
     assertThatThrownBy(this::find).hasMessageContainingAll("ssh://build", "tcp://host:port");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"https, UNRELATED", "tcp, DOCKER_TLS", "tcp, DOCKER_TLS_VERIFY"})
+  void eachRequestForTlsNeedsCertificates(String scheme, String variable) {
+    environment.putAll(Map.of("DOCKER_HOST", scheme + "://127.0.0.1:2376", variable, "1"));
+
+    assertThatThrownBy(() -> find().tls())
+        .hasMessageContainingAll("ca.pem is missing", "DOCKER_CERT_PATH");
+  }
+
+  @Test
+  void aContextThatDoesNotExistIsAnError() {
+    environment.put("DOCKER_CONTEXT", "builder");
+
+    assertThatThrownBy(this::find).hasMessageContainingAll("'builder'", "docker context use");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void aStaleSocketIsChosenOnlyIfNoOtherListens() throws IOException {
+    List<Path> sockets = List.of(Files.createFile(home.resolve("stale")), home.resolve("live"));
+    try (ServerSocketChannel engine = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      engine.bind(UnixDomainSocketAddress.of(sockets.get(1)));
+      assertThat(EngineDiscovery.firstListening(sockets).toString()).endsWith("live");
+    }
+    assertThat(EngineDiscovery.firstListening(sockets).toString()).endsWith("stale");
+  }
+
+  @Test
+  void theMirrorOfTestcontainersComesFromItsVariableOrItsFile() throws IOException {
+    write(".testcontainers.properties", "hub.image.name.prefix=file.example/");
+    assertThat(discovery().mirrorPrefix()).isEqualTo("file.example/");
+
+    environment.put("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX", "variable.example/");
+    assertThat(discovery().mirrorPrefix()).isEqualTo("variable.example/");
   }
 }

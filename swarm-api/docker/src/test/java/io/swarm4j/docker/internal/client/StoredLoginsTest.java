@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,9 +20,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests reading the registry credentials that the docker CLI has stored. */
 class StoredLoginsTest {
   @TempDir Path dir;
+  private String variable = "";
 
   private Optional<String> find(String image) {
-    return new StoredLogins(dir, dir + "/keep-")
+    return new StoredLogins(dir, dir + "/keep-", variable)
         .find(image)
         .map(
             login ->
@@ -157,5 +159,18 @@ class StoredLoginsTest {
     Files.createDirectory(dir.resolve("config.json"));
     assertThat(new StoredLogins(dir).problem()).isPresent();
     assertThat(find("r.example/app")).isEmpty();
+  }
+
+  @Test
+  void aLoginInTheVariableTakesPrecedenceForItsRegistry() throws IOException {
+    configure("{\"auths\": {\"a.example\": {\"auth\": \"" + auth("file:x") + "\"}}}");
+    for (String other : List.of("{\"auths\": {}}", "{broken")) {
+      variable = other;
+      assertThat(find("a.example/app")).hasValue("file x");
+    }
+
+    variable = "{\"auths\": {\"a.example\": {\"auth\": \"" + auth("ci:y") + "\"}}}";
+
+    assertThat(find("a.example/app")).hasValue("ci y");
   }
 }
