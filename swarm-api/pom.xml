@@ -249,10 +249,9 @@
                   <exclude>io.swarm4j.internal</exclude>
                   <exclude>io.swarm4j.*.internal</exclude>
                   <exclude>io.swarm4j.network.shaded</exclude>
-                  <!-- No program could name these classes, because they were nested in package-private types. -->
-                  <exclude>io.swarm4j.docker.PodRuntimes$Finder</exclude>
-                  <exclude>io.swarm4j.docker.RawConnection$OverChannel</exclude>
-                  <exclude>io.swarm4j.docker.RawConnection$OverSocket</exclude>
+                  <!-- These package-private types had public nested classes, which no program could name. -->
+                  <exclude>io.swarm4j.docker.PodRuntimes</exclude>
+                  <exclude>io.swarm4j.docker.RawConnection</exclude>
                   <!--
                     These generated interfaces gain a method with each record component. Only Swarm4J's own records
                     implement them.
