@@ -101,9 +101,11 @@ public final class ContainerMounts {
       PodmanMounts.provideVolumes(mounts, engine);
     }
     Predicate<Mount> isLegacy = mount -> LegacyBinds.isNeededFor(mount, engine);
-    config
-        .withMounts(mounts.stream().filter(isLegacy.negate()).map(ContainerMounts::mount).toList())
-        .withBinds(mounts.stream().filter(isLegacy).map(LegacyBinds::of).toList());
+    config.withMounts(
+        mounts.stream().filter(isLegacy.negate()).map(ContainerMounts::mount).toList());
+    if (mounts.stream().anyMatch(isLegacy)) {
+      config.withBinds(mounts.stream().filter(isLegacy).map(LegacyBinds::of).toList());
+    }
   }
 
   private static com.github.dockerjava.api.model.Mount mount(Mount mount) {
