@@ -3,6 +3,7 @@ package io.swarm4j.store.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,10 +159,17 @@ final class SegmentReader {
                 at));
       }
     }
-    if (!explained && !isTornLastRecord(from)) {
+    if (!explained && !isStrayByte(from) && !isTornLastRecord(from)) {
       throw damage(
           "record " + next + " cannot be read and does not look like an interrupted write");
     }
+  }
+
+  /**
+   * Checks whether the unused space has just one byte that is not zero, which cannot be a record.
+   */
+  private boolean isStrayByte(int from) {
+    return IntStream.range(from, bytes.limit()).filter(at -> bytes.get(at) != 0).count() == 1;
   }
 
   /**

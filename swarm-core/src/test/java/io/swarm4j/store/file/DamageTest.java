@@ -135,6 +135,7 @@ class DamageTest {
     for (int i = 0; i < 8; i++) {
       lastBegins += Frame.size(text(i).length());
     }
+    int lastEnds = lastBegins + Frame.size(text(8).length());
     int refused = 0;
     for (int at = 0; at < whole.length; at++) {
       for (int bit = 0; bit < 8; bit++) {
@@ -143,7 +144,9 @@ class DamageTest {
         Throwable thrown = catchThrowable(() -> new LogRecovery(damaged, OPTIONS, replayed).run());
         if (thrown == null) {
           assertThat(at).as("opened").isGreaterThanOrEqualTo(lastBegins);
-          assertThat(replayed.records()).hasSize(9);
+          // A last byte that has become zero is exactly what a write leaves that was cut short.
+          boolean looksCutShort = at == lastEnds - 1 && whole[at] == 1 << bit;
+          assertThat(replayed.records()).hasSize(looksCutShort ? 8 : 9);
         } else {
           assertThat(thrown).isInstanceOf(CorruptDataException.class);
           refused++;
@@ -152,8 +155,7 @@ class DamageTest {
       }
     }
 
-    int lastEnds = lastBegins + Frame.size(text(8).length());
-    assertThat(refused).isEqualTo(8 * lastEnds);
+    assertThat(refused).isEqualTo(8 * lastEnds - (closed ? 0 : 1));
   }
 
   @Test
