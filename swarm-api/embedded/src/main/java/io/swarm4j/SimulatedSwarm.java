@@ -7,6 +7,7 @@ import io.swarm4j.model.Resources;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.sim.FaultScript;
 import io.swarm4j.sim.SimulatedCluster;
 import io.swarm4j.sim.SimulatedImage;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * A deterministic simulation of a whole swarm, for tests. It runs the real managers against a
@@ -45,9 +47,10 @@ public final class SimulatedSwarm implements AutoCloseable {
   private final SimulatedCluster cluster;
   private final Swarm swarm;
 
-  private SimulatedSwarm(SimulatedCluster cluster, List<Admission> admission) {
+  private SimulatedSwarm(
+      SimulatedCluster cluster, List<Admission> admission, PlacementOptions placement) {
     this.cluster = cluster;
-    this.swarm = new Swarm(SimulatedBackend.host(cluster, admission));
+    this.swarm = new Swarm(SimulatedBackend.host(cluster, admission, placement));
   }
 
   /** {@return a new builder, which by default creates a swarm with one manager and no workers} */
@@ -175,8 +178,10 @@ public final class SimulatedSwarm implements AutoCloseable {
 
   /** Configures and starts a {@link SimulatedSwarm}. A builder is not thread-safe. */
   public static final class Builder {
-    private final SimulationOptions.Builder options = SimulationOptions.of(new SimulatedEngine());
+    private final List<Consumer<SimulationOptions.Builder>> settings = new ArrayList<>();
     private final List<Admission> admission = new ArrayList<>();
+
+    private PlacementOptions placement = PlacementOptions.DEFAULT;
 
     private Builder() {}
 
@@ -187,7 +192,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder seed(long seed) {
-      options.seed(seed);
+      settings.add(options -> options.seed(seed));
       return this;
     }
 
@@ -199,7 +204,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder managers(int count) {
-      options.managers(count);
+      settings.add(options -> options.managers(count));
       return this;
     }
 
@@ -210,7 +215,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder workers(int count) {
-      options.workers(count);
+      settings.add(options -> options.workers(count));
       return this;
     }
 
@@ -222,7 +227,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder cluster(ClusterSpec spec) {
-      options.cluster(spec);
+      settings.add(options -> options.cluster(spec));
       return this;
     }
 
@@ -235,7 +240,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder image(String image, SimulatedImage behaviour) {
-      options.image(image, behaviour);
+      settings.add(options -> options.image(image, behaviour));
       return this;
     }
 
@@ -247,7 +252,20 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder nodeResources(Resources resources) {
-      options.nodeResources(resources);
+      settings.add(options -> options.nodeResources(resources));
+      return this;
+    }
+
+    /**
+     * Sets the scheduler's strategy, filters and scorers. The default is {@link
+     * PlacementOptions#DEFAULT}.
+     *
+     * @param options the options of all managers
+     * @return this builder
+     * @since 0.7.0
+     */
+    public Builder placement(PlacementOptions options) {
+      placement = Objects.requireNonNull(options, "options");
       return this;
     }
 
@@ -272,7 +290,7 @@ public final class SimulatedSwarm implements AutoCloseable {
      * @return this builder
      */
     public Builder keptTrace(int lines) {
-      options.keptTrace(lines);
+      settings.add(options -> options.keptTrace(lines));
       return this;
     }
 
@@ -284,7 +302,9 @@ public final class SimulatedSwarm implements AutoCloseable {
      *     negative
      */
     public SimulatedSwarm start() {
-      return new SimulatedSwarm(SimulatedCluster.start(options.build()), admission);
+      SimulationOptions.Builder options = SimulationOptions.of(new SimulatedEngine(placement));
+      settings.forEach(setting -> setting.accept(options));
+      return new SimulatedSwarm(SimulatedCluster.start(options.build()), admission, placement);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
@@ -24,14 +25,14 @@ final class Canaries {
   /**
    * Returns the number of canaries that the update policy requires at the service's current size.
    */
-  static int wanted(State state, Service service) {
+  static int wanted(State state, Service service, Placements placements) {
     int tasks =
         service.spec().mode() instanceof ServiceMode.Replicated mode
             ? mode.replicas()
             : (int)
                 state.nodes().stream()
                     .filter(node -> !node.mustBeEmpty())
-                    .filter(service.spec().task().placement()::allows)
+                    .filter(node -> placements.allows(service.spec(), node))
                     .count();
     return service.spec().effectiveUpdate().canariesOf(tasks);
   }

@@ -5,9 +5,9 @@ import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.MovePolicy.OnPlacementChange;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
-import io.swarm4j.model.Placement;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
@@ -15,14 +15,17 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Moves tasks off an active node that no longer satisfies their placement constraints, or no longer
- * has the resources that they reserve. The service's {@link MovePolicy} determines how the tasks
- * move.
+ * Moves tasks off an active node that no longer satisfies their placement constraints or a custom
+ * filter, or no longer has the resources that they reserve. The service's {@link MovePolicy}
+ * determines how the tasks move.
  *
  * <p>Unlike Docker, this reconciler checks only tasks that were actually assigned. The task of a
  * global service that does not fit on a node therefore stays pending, instead of being rejected
@@ -33,6 +36,7 @@ public final class ConstraintEnforcer implements Reconciler {
   static final String ERR = "assigned node no longer meets constraints";
 
   private final RestartSupervisor restarts;
+  private boolean hasCheckedAllNodes;
 
   public ConstraintEnforcer(RestartSupervisor restarts) {
     this.restarts = restarts;
@@ -40,11 +44,15 @@ public final class ConstraintEnforcer implements Reconciler {
 
   @Override
   public void begin(Control control, Transaction tx) {
-    tx.nodes().forEach(node -> enforce(tx, node));
+    hasCheckedAllNodes = false; // The scheduler can be asked only after it has begun too.
   }
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
+    if (!hasCheckedAllNodes) {
+      hasCheckedAllNodes = true;
+      tx.nodes().forEach(node -> enforce(tx, node));
+    }
     for (Change change : changes) {
       if (change.after() instanceof Node after
           && change.before() instanceof Node before
@@ -53,8 +61,33 @@ public final class ConstraintEnforcer implements Reconciler {
         if (present != null) {
           enforce(tx, present);
         }
+      } else if (change.after() instanceof Service after
+          && change.before() instanceof Service before
+          && before.stable().specVersion() != after.stable().specVersion()) {
+        enforceFilters(tx, tx.service(after.id()));
       }
     }
+  }
+
+  /**
+   * Moves the tasks that a custom filter rejects under the service's new spec. A filter can read
+   * fields whose change starts no roll-out, such as labels.
+   */
+  private void enforceFilters(Transaction tx, @Nullable Service service) {
+    if (service == null || service.isRemoved() || service.spec().mode().isJob()) {
+      return;
+    }
+    ServiceSpec spec = service.stable().spec();
+    Set<Node> rejected = new LinkedHashSet<>();
+    for (Task task : tx.tasksOf(service.id())) {
+      Node node = task.isDesiredAlive() ? PendingStarts.nodeOf(tx, task) : null;
+      if (node != null
+          && !restarts.placements().allows(spec, node)
+          && !OutdatedTasks.isOutdated(tx, service, task)) {
+        rejected.add(node);
+      }
+    }
+    rejected.forEach(node -> enforce(tx, node));
   }
 
   private static boolean concernsConstraints(Node before, Node after) {
@@ -82,7 +115,7 @@ public final class ConstraintEnforcer implements Reconciler {
       if (service == null || service.isRemoved()) {
         continue;
       }
-      if (!placement(tx, service, task).allows(node)) {
+      if (!restarts.placements().allows(bindingSpec(tx, service, task), node)) {
         evict(tx, service, task, node, "no longer meets the constraints");
       } else if (!remaining.take(tx.specOf(task).task().resources().reserved(), task)) {
         evict(tx, service, task, node, "no longer has the reserved resources");
@@ -91,20 +124,20 @@ public final class ConstraintEnforcer implements Reconciler {
   }
 
   /**
-   * Returns the placement that a task must satisfy. This is normally the service's current
+   * Returns the spec whose placement a task must satisfy. This is normally the service's current
    * placement, even if the task was started under an earlier spec. A task that a roll-out has yet
    * to replace keeps its own placement, so that the roll-out decides when it stops.
    */
-  private static Placement placement(Transaction tx, Service service, Task task) {
+  private static ServiceSpec bindingSpec(Transaction tx, Service service, Task task) {
     boolean awaited =
         ServiceWrites.isRollingOut(service) && OutdatedTasks.isOutdated(tx, service, task);
-    return (awaited ? tx.specOf(task) : service.forSlot(task.slot()).spec()).task().placement();
+    return awaited ? tx.specOf(task) : service.forSlot(task.slot()).spec();
   }
 
   private void evict(Transaction tx, Service service, Task task, Node node, String what) {
     String detail = "node " + node.hostname() + " " + what;
     if (task.slot() instanceof SlotKey.OnNode
-        && !service.stable().spec().task().placement().allows(node)) {
+        && !restarts.placements().allows(service.stable().spec(), node)) {
       // Does not move this task, because a task of a global service cannot run on another node.
       // GlobalMoves stops the task instead.
       return;

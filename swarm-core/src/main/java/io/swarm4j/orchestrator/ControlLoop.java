@@ -3,6 +3,7 @@ package io.swarm4j.orchestrator;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
@@ -83,6 +84,9 @@ public final class ControlLoop implements AutoCloseable {
   private volatile boolean closed;
   private boolean begun;
   private boolean suspended;
+
+  /** The number of changes of the current turn that have been queued for the reconcilers. */
+  private int distributed;
 
   /**
    * Creates the control loop. It runs once {@code store} is open and this manager is the leader.
@@ -184,6 +188,7 @@ public final class ControlLoop implements AutoCloseable {
     again = false;
     steps.check();
     StoreTransaction tx = store.begin();
+    distributed = 0;
     List<Outcome> taken = new ArrayList<>();
     try {
       beginIfNew(tx);
@@ -272,14 +277,14 @@ public final class ControlLoop implements AutoCloseable {
    * anything. Stops early if the transaction is full or the round limit is reached.
    */
   private void runReconcilers(StoreTransaction tx) {
-    int read = 0;
+
     for (int round = 0; round < MAX_ROUNDS; round++) {
       boolean any = false;
       for (Stage stage : stages) {
-        read = distribute(tx, read);
+        distribute(tx);
         any |= stage.step(tx, round == 0);
       }
-      read = distribute(tx, read);
+      distribute(tx);
       if (!any) {
         return;
       }
@@ -291,13 +296,13 @@ public final class ControlLoop implements AutoCloseable {
     again = true;
   }
 
-  private int distribute(StoreTransaction tx, int read) {
+  private void distribute(StoreTransaction tx) {
     List<Change> journal = tx.journal();
-    if (read < journal.size()) {
-      List<Change> news = List.copyOf(journal.subList(read, journal.size()));
+    if (distributed < journal.size()) {
+      List<Change> news = List.copyOf(journal.subList(distributed, journal.size()));
       stages.forEach(stage -> stage.unread.add(news));
     }
-    return journal.size();
+    distributed = journal.size();
   }
 
   private void commit(StoreTransaction tx, List<Outcome> taken) {
@@ -353,6 +358,7 @@ public final class ControlLoop implements AutoCloseable {
       begun = true;
       LeaderControl control = new LeaderControl(leadership);
       for (Stage stage : stages) {
+        control.beginning = stage;
         stage.reconciler.begin(control, tx);
       }
     }
@@ -534,11 +540,33 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
-  private final class LeaderControl implements Control, ClockSteps.Known {
+  private final class LeaderControl implements Control, ClockSteps.Known, Placements.Registry {
     private final long epoch;
+    private @Nullable Stage beginning;
+    private @Nullable Placements placements;
 
     LeaderControl(long epoch) {
       this.epoch = epoch;
+    }
+
+    @Override
+    public Function<Transaction, List<Change>> register(Placements scheduler) {
+      placements = scheduler;
+      Stage stage = Objects.requireNonNull(beginning);
+      return tx -> {
+        distribute((StoreTransaction) tx);
+        if (!stage.isBehind()) {
+          return List.of();
+        }
+        List<Change> changes = stage.drain();
+        stage.unread.add(List.of()); // The scheduler must still be called to act on the changes.
+        return changes;
+      };
+    }
+
+    @Override
+    public @Nullable Placements registered() {
+      return placements;
     }
 
     @Override

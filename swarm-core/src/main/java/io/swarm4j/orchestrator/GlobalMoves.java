@@ -129,7 +129,7 @@ final class GlobalMoves {
    * <p>If no task that may stay serves traffic yet, a blocked task also counts as starting. A task
    * that is waiting for an IP address never counts.
    */
-  private static boolean isArriving(State state, Service service) {
+  private boolean isArriving(State state, Service service) {
     boolean served = false;
     boolean waiting = false;
     for (Task task : state.tasksOf(service.id())) {
@@ -154,7 +154,7 @@ final class GlobalMoves {
     return waiting && !served;
   }
 
-  private static boolean mustLeave(State state, @Nullable Task task) {
+  private boolean mustLeave(State state, @Nullable Task task) {
     if (task == null || !task.isDesiredAlive() || task.nodeId() == null) {
       return false;
     }
@@ -162,7 +162,7 @@ final class GlobalMoves {
     Node node = state.node(task.nodeId());
     return service != null
         && node != null
-        && (!service.stable().spec().task().placement().allows(node)
+        && (!Scheduling.of(control).allows(service.stable().spec(), node)
             || lacksNewImage(state, service.stable(), node, task));
   }
 
@@ -181,12 +181,12 @@ final class GlobalMoves {
         && !new ImageNodes(state.nodes(), service.spec().task()).test(node);
   }
 
-  private static void stop(Transaction tx, TaskId id) {
+  private void stop(Transaction tx, TaskId id) {
     Task task = tx.task(id);
     Node node = task == null ? null : PendingStarts.nodeOf(tx, task);
     if (task != null && node != null && mustLeave(tx, task)) {
       Service service = Objects.requireNonNull(tx.service(task.serviceId()));
-      boolean allowed = service.stable().spec().task().placement().allows(node);
+      boolean allowed = Scheduling.of(control).allows(service.stable().spec(), node);
       String detail =
           "node "
               + node.hostname()

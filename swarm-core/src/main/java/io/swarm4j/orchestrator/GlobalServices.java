@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Keeps one task of a global service on every node that satisfies the constraints and is neither
- * drained nor down. A paused node keeps its task, but gets no new task. A node also gets no new
- * task if it lacks the service's image and another node has that image.
+ * Keeps one task of a global service on every node that satisfies the constraints and filters, and
+ * is neither drained nor down. A paused node keeps its task, but gets no new task. A node also gets
+ * no new task if it lacks the service's image and another node has that image.
  *
  * <p>This class derives its decisions from the swarm's state alone. It runs on the leader's loop as
  * part of {@link ServiceOrchestrator}.
@@ -63,7 +63,7 @@ final class GlobalServices {
       tasks.forEach(task -> tx.delete(task.id()));
       return;
     }
-    boolean wanted = !node.mustBeEmpty() && service.spec().task().placement().allows(node);
+    boolean wanted = !node.mustBeEmpty() && restarts.placements().allows(service.spec(), node);
     boolean paused = node.spec().availability() == Availability.PAUSE;
     boolean filled = false;
     for (Task task : tasks) {

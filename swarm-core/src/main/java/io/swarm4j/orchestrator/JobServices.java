@@ -135,7 +135,7 @@ final class JobServices {
     return slots;
   }
 
-  private static List<SlotKey> wanted(Transaction tx, Service service, JobRun run) {
+  private List<SlotKey> wanted(Transaction tx, Service service, JobRun run) {
     List<SlotKey> wanted = new ArrayList<>();
     if (service.spec().mode() instanceof ServiceMode.ReplicatedJob mode) {
       for (int i = 0; i < mode.totalCompletions(); i++) {
@@ -153,10 +153,10 @@ final class JobServices {
     return wanted;
   }
 
-  private static boolean isEligible(Service service, Node node) {
+  private boolean isEligible(Service service, Node node) {
     return node.status().state() == Node.NodeState.READY
         && node.spec().availability() == Node.Availability.ACTIVE
-        && service.spec().task().placement().allows(node);
+        && restarts.placements().allows(service.spec(), node);
   }
 
   private static boolean hasTask(Transaction tx, Service service, JobRun run, SlotKey slot) {
@@ -209,7 +209,7 @@ final class JobServices {
    * requires that {@code last} was stopped or lost with the node instead of failing on its own, and
    * that the node is eligible for the job again.
    */
-  private static boolean mayTryAgain(Transaction tx, Service service, Task last) {
+  private boolean mayTryAgain(Transaction tx, Service service, Task last) {
     Node node = last.nodeId() == null ? null : tx.node(last.nodeId());
     return leftItsNode(last) && node != null && isEligible(service, node);
   }

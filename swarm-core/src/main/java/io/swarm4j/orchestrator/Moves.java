@@ -361,7 +361,7 @@ final class Moves {
    * Cancels the moves away from a node that are no longer necessary, for example because its drain
    * was cancelled.
    */
-  private static void cancelNeedless(Transaction tx, Node node) {
+  private void cancelNeedless(Transaction tx, Node node) {
     for (Task task : tx.tasksOn(node.id())) {
       Service service = task.isDesiredAlive() ? tx.service(task.serviceId()) : null;
       if (service == null) {
@@ -377,7 +377,7 @@ final class Moves {
     }
   }
 
-  private static boolean isMoveNeeded(State state, Service service, Task task, Cause cause) {
+  private boolean isMoveNeeded(State state, Service service, Task task, Cause cause) {
     Node node = state.node(Objects.requireNonNull(task.nodeId()));
     if (node == null) {
       // No move is needed, because the tasks of a removed node are replaced as lost tasks instead.
@@ -386,7 +386,7 @@ final class Moves {
     return switch (cause) {
       case DRAIN -> node.spec().availability() == Availability.DRAIN;
       case PLACEMENT ->
-          !service.forSlot(task.slot()).spec().task().placement().allows(node)
+          !restarts.placements().allows(service.forSlot(task.slot()).spec(), node)
               || NodeLoad.of(state, node.id()).exceeds(node.capacity());
       case REBALANCE -> isRebalancing(state);
       default -> true;

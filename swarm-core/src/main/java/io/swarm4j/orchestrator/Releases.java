@@ -160,7 +160,10 @@ final class Releases {
       // canaries first.
       tx.put(present.withoutHold().withoutUpdateStatus());
     } else {
-      runCanaries(tx, Canaries.resize(tx, present, Canaries.wanted(tx, present)), jobs.hold());
+      runCanaries(
+          tx,
+          Canaries.resize(tx, present, Canaries.wanted(tx, present, Scheduling.of(control))),
+          jobs.hold());
     }
   }
 

@@ -13,6 +13,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -336,6 +337,10 @@ public final class RestartSupervisor implements Reconciler {
    */
   void resume(Transaction tx, Task next) {
     takeovers.consider(tx, next);
+  }
+
+  Placements placements() {
+    return Scheduling.of(control);
   }
 
   /** Returns the component that moves tasks off their nodes. */

@@ -1,5 +1,6 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -424,10 +426,38 @@ final class Rollout {
    * room for the new task.
    */
   private @Nullable Task begin(Transaction tx, Service present, SlotKey slot, List<Task> serving) {
-    PlacementCheck places = new PlacementCheck(tx, present);
-    return places.canStartBeside(slot, serving)
+    return canStartBeside(tx, present, slot, serving)
         ? restarts.succeed(tx, present, serving, takeover(serving, order), null)
-        : beginInPlace(tx, present, places, serving);
+        : beginInPlace(tx, present, serving);
+  }
+
+  /** Checks whether a new task can be scheduled while the slot's old tasks are still running. */
+  private boolean canStartBeside(Transaction tx, Service present, SlotKey slot, List<Task> old) {
+    NodeId homeId = LocalData.isKept(present.spec()) ? LocalData.home(tx, service, slot) : null;
+    Node home = homeId == null ? null : tx.node(homeId);
+    if (home != null
+        && !hasRoom(tx, present, List.of(home))
+        && home.id().equals(nodeWithRoomAfter(tx, present, old))) {
+      // The old task must stop first, so that the new task can run on the node with its data.
+      return false;
+    }
+    // The nodes of the old tasks come first, because they can usually run the new task too.
+    return hasRoom(tx, present, nodesOf(tx, old))
+        || (slot instanceof SlotKey.Numbered && hasRoom(tx, present, tx.nodes()));
+  }
+
+  private boolean hasRoom(Transaction tx, Service present, Iterable<Node> nodes) {
+    return restarts.placements().firstWithRoom(tx, present, nodes, List.of()) != null;
+  }
+
+  private @Nullable NodeId nodeWithRoomAfter(Transaction tx, Service present, List<Task> old) {
+    return restarts.placements().firstWithRoom(tx, present, nodesOf(tx, old), old);
+  }
+
+  private static List<Node> nodesOf(Transaction tx, List<Task> tasks) {
+    return tasks.stream()
+        .flatMap(task -> Stream.ofNullable(PendingStarts.nodeOf(tx, task)))
+        .toList();
   }
 
   /**
@@ -436,9 +466,8 @@ final class Rollout {
    * the old tasks run. Returns null if the replacement would not fit on their nodes even after they
    * have stopped.
    */
-  private @Nullable Task beginInPlace(
-      Transaction tx, Service present, PlacementCheck places, List<Task> serving) {
-    NodeId own = places.nodeWithRoomAfter(serving);
+  private @Nullable Task beginInPlace(Transaction tx, Service present, List<Task> serving) {
+    NodeId own = nodeWithRoomAfter(tx, present, serving);
     return own == null
         ? null
         : restarts.succeed(tx, present, serving, takeover(serving, UpdateOrder.STOP_FIRST), own);
@@ -514,8 +543,7 @@ final class Rollout {
     if (!Takeovers.isMove(next)) {
       TaskWrites.remove(
           tx, next, "no node could take the task while its predecessor was still running");
-      later =
-          isInPlace(next) ? null : beginInPlace(tx, present, new PlacementCheck(tx, present), old);
+      later = isInPlace(next) ? null : beginInPlace(tx, present, old);
     }
     if (later == null) {
       unschedulable.add(replacement.slot);

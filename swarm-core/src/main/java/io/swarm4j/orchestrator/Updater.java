@@ -7,6 +7,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.RolloutRecord;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
@@ -19,6 +20,7 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.model.internal.StaleImages;
+import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
@@ -227,8 +229,7 @@ public final class Updater implements Reconciler {
     boolean rollback = status != null && status.state() == State.ROLLBACK_STARTED;
     UpdatePolicy policy =
         rollback ? service.spec().effectiveRollback() : service.spec().effectiveUpdate();
-    String noRoom =
-        policy.order() == UpdateOrder.START_FIRST ? Feasibility.noRoomBeside(tx, service) : "";
+    String noRoom = policy.order() == UpdateOrder.START_FIRST ? noRoomBeside(tx, service) : "";
     boolean stopFirst = service.spec().isFenced() || !noRoom.isEmpty();
     UpdateOrder order = stopFirst ? UpdateOrder.STOP_FIRST : policy.order();
     if (running != null && status != null && running.isOf(service, rollback)) {
@@ -251,7 +252,7 @@ public final class Updater implements Reconciler {
       }
       return;
     }
-    String obstacle = Feasibility.obstacle(tx, service);
+    String obstacle = obstacle(tx, service);
     if (!obstacle.isEmpty()) {
       blocked.add(service.id());
       announce(tx, service, rollback, unfinished, "waits: " + obstacle);
@@ -264,6 +265,42 @@ public final class Updater implements Reconciler {
     announce(
         tx, service, rollback, unfinished, noRoom.isEmpty() ? "" : "stop-first, because " + noRoom);
     rollout.start(tx);
+  }
+
+  /**
+   * Returns the reason why no node could ever run a task of the service's current spec. Returns an
+   * empty string if a suitable node exists, if no task is running, or if the service is global.
+   */
+  private String obstacle(Transaction tx, Service service) {
+    if (service.spec().mode().isGlobal()) {
+      return "";
+    }
+    Placements.Capacity capacity = restarts.placements().capacity(tx, service);
+    if (capacity.largeEnough() > 0
+        || tx.tasksOf(service.id()).stream()
+            .noneMatch(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)) {
+      return "";
+    }
+    return capacity.suitable() == 0
+        ? "no active node satisfies the placement of the new spec"
+        : "no active node that satisfies the placement has the resources that the new spec reserves";
+  }
+
+  /**
+   * Returns the reason why a new task of the service can never start while the task that it
+   * replaces is still running, or an empty string if that may be possible.
+   */
+  private String noRoomBeside(Transaction tx, Service service) {
+    Placements.Capacity capacity = restarts.placements().capacity(tx, service);
+    if (service.spec().mode() instanceof ServiceMode.Replicated mode) {
+      long places = (long) capacity.largeEnough() * capacity.tasksPerNode();
+      return capacity.tasksPerNode() > 0 && places <= mode.replicas()
+          ? "the service's host ports or its limit of replicas per node leave no node for an additional task"
+          : "";
+    }
+    return capacity.hasHostPorts()
+        ? "the old task on each node occupies the host ports that the new task needs"
+        : "";
   }
 
   /**
@@ -515,10 +552,10 @@ public final class Updater implements Reconciler {
      * for. This is the case if the node no longer satisfies the placement constraints or lacks the
      * image.
      */
-    private static boolean isLeft(Transaction tx, Service service, SlotKey slot) {
+    private boolean isLeft(Transaction tx, Service service, SlotKey slot) {
       Node node = slot instanceof SlotKey.OnNode on ? tx.node(on.node()) : null;
       return node != null
-          && !(service.spec().task().placement().allows(node)
+          && !(restarts.placements().allows(service.spec(), node)
               && new ImageNodes(tx.nodes(), service.spec().task()).test(node));
     }
 

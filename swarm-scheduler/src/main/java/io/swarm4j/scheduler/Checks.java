@@ -105,7 +105,8 @@ final class Checks {
         && !portTaken(group, slot)
         && !isLimitReached(group, slot)
         && hasVolumes(group, slot)
-        && (group.filters.isEmpty() || extensions.findRoom(group, view.of(group, slot)));
+        && (group.filters.isEmpty()
+            || extensions.findRoom(group, view.of(group, slot).withLeavingTasks()));
   }
 
   boolean portTaken(TaskGroup group, int slot) {
@@ -202,7 +203,7 @@ final class Checks {
     for (int number : group.filters.numbers()) {
       Extensions.Answer answer = extensions.accepts(number, group, node);
       if (answer == Extensions.Answer.YES) {
-        answer = extensions.hasRoom(number, group, view.of(group, slot));
+        answer = extensions.hasRoom(number, group, view.of(group, slot).withLeavingTasks());
       }
       if (answer != Extensions.Answer.YES) {
         refusal.accept(EXTENSIONS + 2 * number + (answer == Extensions.Answer.FAILED ? 1 : 0));

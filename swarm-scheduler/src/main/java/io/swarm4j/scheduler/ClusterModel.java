@@ -438,24 +438,28 @@ final class ClusterModel {
    * exists.
    */
   @Nullable TaskGroup groupOf(Task task, State state) {
-    ServiceUsage usage = services.get(task.serviceId());
+    return groupOf(task.serviceId(), task.specVersion(), state);
+  }
+
+  @Nullable TaskGroup groupOf(ServiceId id, long version, State state) {
+    ServiceUsage usage = services.get(id);
     if (usage != null) {
       for (TaskGroup group : usage.groups) {
-        if (group.version == task.specVersion()) {
+        if (group.version == version) {
           return group;
         }
       }
     }
-    Service service = state.service(task.serviceId());
-    ServiceSpec spec = service == null ? null : service.specAt(task.specVersion());
+    Service service = state.service(id);
+    ServiceSpec spec = service == null ? null : service.specAt(version);
     if (service == null || spec == null) {
       return null;
     }
     if (usage == null) {
-      usage = new ServiceUsage(task.serviceId(), nodes);
-      services.put(task.serviceId(), usage);
+      usage = new ServiceUsage(id, nodes);
+      services.put(id, usage);
     }
-    return newGroup(usage, task.specVersion(), spec, state.in(service.scope()));
+    return newGroup(usage, version, spec, state.in(service.scope()));
   }
 
   private TaskGroup newGroup(ServiceUsage usage, long version, ServiceSpec spec, State state) {

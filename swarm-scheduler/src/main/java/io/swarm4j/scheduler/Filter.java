@@ -32,6 +32,9 @@ public interface Filter {
   /**
    * Checks the properties of a node that do not depend on its tasks, such as its labels. The result
    * is cached until the node changes. By default, all nodes are accepted.
+   *
+   * <p>A rejection acts like an unmet constraint. Global services skip the node, and running tasks
+   * leave it as their move policy specifies. An exception only keeps new tasks off the node.
    */
   default boolean accepts(ServiceSpec spec, Node node) {
     return true;

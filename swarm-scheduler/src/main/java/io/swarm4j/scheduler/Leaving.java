@@ -21,7 +21,7 @@ final class Leaving {
    */
   private static final int MAX_COUNT = 256;
 
-  private static final int[] NONE = {};
+  static final int[] NONE = {};
 
   private Leaving() {}
 

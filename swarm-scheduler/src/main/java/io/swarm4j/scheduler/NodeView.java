@@ -12,6 +12,7 @@ final class NodeView implements NodeUsage {
   private final ClusterModel model;
   private TaskGroup group;
   private int slot;
+  private int leaving;
 
   @SuppressWarnings("NullAway") // The group is set by of() before the view is used.
   NodeView(ClusterModel model) {
@@ -21,6 +22,15 @@ final class NodeView implements NodeUsage {
   NodeView of(TaskGroup newGroup, int newSlot) {
     group = newGroup;
     slot = newSlot;
+    leaving = 0;
+    return this;
+  }
+
+  /** Also counts the tasks that are about to be replaced, because they still take room. */
+  NodeView withLeavingTasks() {
+    for (int each : group.service.leaving) {
+      leaving += each == slot ? 1 : 0;
+    }
     return this;
   }
 
@@ -46,11 +56,11 @@ final class NodeView implements NodeUsage {
 
   @Override
   public int tasksOfService() {
-    return group.service.counts.get(slot);
+    return group.service.counts.get(slot) + leaving;
   }
 
   @Override
   public int tasksOf(ServiceId service) {
-    return model.tasksOf(service, slot);
+    return service.equals(group.service.id) ? tasksOfService() : model.tasksOf(service, slot);
   }
 }

@@ -5,11 +5,15 @@ import io.swarm4j.model.Task;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Preemption;
 import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 public final class Scheduler implements Reconciler {
   private final PlacementOptions options;
   private @Nullable SchedulingTurns turns;
+  private Function<Transaction, List<Change>> unread = tx -> List.of();
+
+  /** The changes that the model has received since the last call of {@link #reconcile}. */
+  private List<Change> readEarly = new ArrayList<>();
 
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
@@ -44,8 +52,21 @@ public final class Scheduler implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
-    turns = new SchedulingTurns(options, newControl, tx);
+    if (newControl instanceof Placements.Registry registry) {
+      unread = registry.register(new ModelPlacements(options, this::currentModel));
+    }
+    rebuild(tx);
+  }
+
+  private void rebuild(Transaction tx) {
+    turns = new SchedulingTurns(options, control, tx);
     turns.work(tx);
+  }
+
+  private ClusterModel currentModel(Transaction tx) {
+    List<Change> changes = unread.apply(tx);
+    readEarly.addAll(changes);
+    return Objects.requireNonNull(turns).update(changes, tx);
   }
 
   @Override
@@ -54,11 +75,18 @@ public final class Scheduler implements Reconciler {
     if (present == null) {
       throw new IllegalStateException("the scheduler was not begun");
     }
-    if (changes.stream().anyMatch(Scheduler::isFounding)) {
-      begin(control, tx);
+    List<Change> all = changes;
+    if (!readEarly.isEmpty()) {
+      all = readEarly;
+      all.addAll(changes);
+      readEarly = new ArrayList<>();
+    }
+    if (all.stream().anyMatch(Scheduler::isFounding)) {
+      rebuild(tx);
       return;
     }
-    present.follow(changes, tx);
+    present.update(changes, tx);
+    present.follow(all, tx);
     present.work(tx);
   }
 
@@ -74,6 +102,7 @@ public final class Scheduler implements Reconciler {
   @Override
   public void end() {
     turns = null;
+    readEarly.clear();
   }
 
   /**

@@ -53,10 +53,18 @@ final class SchedulingTurns {
     model.load(state);
   }
 
-  void follow(List<Change> changes, State state) {
+  /**
+   * Applies changes to the model, and returns the model. {@link #follow} must receive them later.
+   */
+  ClusterModel update(List<Change> changes, State state) {
     for (Change change : changes) {
       reservations.apply(change, state);
     }
+    return model;
+  }
+
+  /** Queues the work that results from changes that the model already contains. */
+  void follow(List<Change> changes, State state) {
     quotas.follow(changes, state);
     backlog.recheck();
   }
@@ -149,7 +157,9 @@ final class SchedulingTurns {
     for (int slot : leaving) {
       waiting.group.service.countDown(slot);
     }
+    waiting.group.service.leaving = leaving;
     placeAll(waiting, tx);
+    waiting.group.service.leaving = Leaving.NONE;
     for (int slot : leaving) {
       waiting.group.service.countUp(slot);
     }

@@ -23,6 +23,12 @@ final class ServiceUsage {
   final ServiceId id;
 
   /**
+   * The nodes of the running tasks that are left out of {@link #counts} while their replacements
+   * are being placed, with one element for each task. See {@link Leaving}.
+   */
+  int[] leaving = Leaving.NONE;
+
+  /**
    * The number of the service's active tasks on each node. The key is the node's index in the
    * {@link NodeTable}.
    */

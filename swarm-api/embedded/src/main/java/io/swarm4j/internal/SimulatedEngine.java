@@ -59,10 +59,19 @@ public final class SimulatedEngine
    */
   private static final String INGRESS = "172.16.0.0/12";
 
+  private final PlacementOptions placement;
+
+  public SimulatedEngine() {
+    this(PlacementOptions.DEFAULT);
+  }
+
+  public SimulatedEngine(PlacementOptions placement) {
+    this.placement = placement;
+  }
+
   @Override
   public List<Reconciler> components() {
-    return Components.of(
-        AllocatorOptions.DEFAULT.withAddressForEveryTask(true), PlacementOptions.DEFAULT);
+    return Components.of(AllocatorOptions.DEFAULT.withAddressForEveryTask(true), placement);
   }
 
   @Override
@@ -93,11 +102,7 @@ public final class SimulatedEngine
   @Override
   public boolean isConverged(View view, Service service, Instant now) {
     return new Convergences(
-                view,
-                List.of(),
-                new PlacementModels(PlacementOptions.DEFAULT),
-                now,
-                TaskTally.DEFAULT_STEADY_TIME)
+                view, List.of(), new PlacementModels(placement), now, TaskTally.DEFAULT_STEADY_TIME)
             .judge(service.id())
         instanceof Convergence.Converged;
   }

@@ -13,6 +13,7 @@ import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.sim.SimulatedCluster;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Change;
@@ -48,11 +49,13 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
    * Returns the backend of the public API for a running simulated cluster. Closing the backend
    * closes the cluster.
    */
-  public static Host host(SimulatedCluster cluster, List<io.swarm4j.Admission> admission) {
+  public static Host host(
+      SimulatedCluster cluster, List<io.swarm4j.Admission> admission, PlacementOptions placement) {
     SimulatedBackend backend = new SimulatedBackend(cluster);
     SwarmOptions options =
         SwarmOptions.named("simulated", cluster.time())
             .admission(admission)
+            .placement(placement)
             .startTimeout(Duration.ofMinutes(1))
             .build();
     return new Host(options, backend.watchLoop, backend, backend, NetworkAccess.NONE);

@@ -15,6 +15,7 @@ import io.swarm4j.orchestrator.DependencyGate;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.scheduler.BalancingMoves;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.HashSet;
@@ -28,22 +29,26 @@ import java.util.function.BiFunction;
  * dependencies and paused nodes.
  */
 final class Blockers {
-  private Blockers() {}
+  private final Eligibility eligibility;
+
+  Blockers(Eligibility eligibility) {
+    this.eligibility = eligibility;
+  }
 
   /**
    * Explains why a service's tasks cannot start if one of its dependencies has failed permanently.
    * Returns an empty string if the tasks wait for no such dependency.
    */
-  static String failedDependency(View view, Service service) {
-    return blockedDependency(view, service, Blockers::failure, new HashSet<>());
+  String failedDependency(View view, Service service) {
+    return blockedDependency(view, service, this::failure, new HashSet<>());
   }
 
   /**
    * Returns an explanation if the service's tasks wait for a paused node, directly or through a
    * dependency, or an empty string otherwise.
    */
-  static String pause(View view, Service service) {
-    String dependency = blockedDependency(view, service, Blockers::pausedNodes, new HashSet<>());
+  String pause(View view, Service service) {
+    String dependency = blockedDependency(view, service, this::pausedNodes, new HashSet<>());
     return dependency.isEmpty() ? pausedNodes(view, service) : dependency;
   }
 
@@ -72,7 +77,7 @@ final class Blockers {
         .anyMatch(task -> task.desiredState() == TaskState.READY);
   }
 
-  private static String failure(View view, Service service) {
+  private String failure(View view, Service service) {
     JobStatus job = service.job();
     JobRun last = job == null || job.specVersion() != service.specVersion() ? null : job.latest();
     if (last != null
@@ -86,7 +91,7 @@ final class Blockers {
     }
     if (!service.spec().mode().isJob()
         && !TaskTally.isChanging(view, service)
-        && TaskTally.of(view, service, Duration.ZERO).isGivenUp()) {
+        && TaskTally.of(view, service, Duration.ZERO, eligibility).isGivenUp()) {
       return Convergences.givenUp(view, service);
     }
     return "";
@@ -96,10 +101,10 @@ final class Blockers {
    * Returns an explanation if all remaining work of the service is blocked by paused nodes, or an
    * empty string otherwise.
    */
-  private static String pausedNodes(View view, Service service) {
+  private String pausedNodes(View view, Service service) {
     Set<String> paused = new TreeSet<>();
     for (Node node : view.nodes()) {
-      if (isPaused(node) && service.spec().task().placement().allows(node)) {
+      if (isPaused(node) && eligibility.allows(service.spec(), node)) {
         paused.add(node.hostname());
       }
     }
@@ -109,14 +114,17 @@ final class Blockers {
     boolean others =
         view.nodes().stream()
             .filter(node -> node.spec().availability() == Availability.ACTIVE)
-            .anyMatch(service.spec().task().placement()::allows);
+            .anyMatch(node -> eligibility.allows(service.spec(), node));
     boolean global = service.spec().mode().isGlobal();
     if (others && (!global || BalancingMoves.isRollingOut(service))) {
       return "";
     }
     List<Task> behind = behind(view, service);
     boolean nowhere =
-        global && !others && !service.spec().mode().isJob() && TaskTally.wanted(view, service) == 0;
+        global
+            && !others
+            && !service.spec().mode().isJob()
+            && TaskTally.wanted(view, service, eligibility) == 0;
     if (behind.isEmpty()
         ? !nowhere
         : !behind.stream().allMatch(task -> isStuck(view, service, task))) {

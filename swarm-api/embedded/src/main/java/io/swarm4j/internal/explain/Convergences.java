@@ -85,7 +85,7 @@ public record Convergences(
     }
     return isInProgress(service)
         ? null
-        : judge(service, TaskTally.of(view, service, steady)).outcome();
+        : judge(service, TaskTally.of(view, service, steady, placement.eligibility())).outcome();
   }
 
   /**
@@ -120,7 +120,7 @@ public record Convergences(
       Instant due = steadyAt(service, service.hold());
       return due.isAfter(now) ? due : Instant.MAX;
     }
-    TaskTally tally = TaskTally.of(view, service, steady);
+    TaskTally tally = TaskTally.of(view, service, steady, placement.eligibility());
     return tally.isReached(service) && tally.steadyAt().isAfter(now)
         ? tally.steadyAt()
         : Instant.MAX;
@@ -137,17 +137,18 @@ public record Convergences(
       // separately with its own cause.
       return null;
     }
-    String failed = Blockers.failedDependency(view, service);
+    Blockers blockers = new Blockers(placement.eligibility());
+    String failed = blockers.failedDependency(view, service);
     if (!failed.isEmpty()) {
       return stopped(service, failed, service.meta().updatedAt());
     }
-    String paused = Blockers.pause(view, service);
+    String paused = blockers.pause(view, service);
     if (paused.isEmpty()) {
       return null;
     }
     List<Problem> problems = new ArrayList<>(problems(service));
     problems.add(new Problem(null, service.name(), TaskState.PENDING, null, paused));
-    TaskTally tally = TaskTally.of(view, service, steady);
+    TaskTally tally = TaskTally.of(view, service, steady, placement.eligibility());
     return new Verdict(
         Standing.STOPPED,
         paused,
@@ -338,7 +339,8 @@ public record Convergences(
     }
     Problem problem =
         new Problem(null, service.name(), TaskState.RUNNING, null, "no manager leads the swarm");
-    return new Convergence.TimedOut(waited, 0, TaskTally.wanted(view, service), List.of(problem));
+    return new Convergence.TimedOut(
+        waited, 0, TaskTally.wanted(view, service, placement.eligibility()), List.of(problem));
   }
 
   /**
@@ -352,7 +354,7 @@ public record Convergences(
   /** Returns an explanation of a service's status, with its task counts and problems. */
   public ServiceAccount account(Service service) {
     boolean job = service.spec().mode().isJob();
-    TaskTally tally = TaskTally.of(view, service, steady);
+    TaskTally tally = TaskTally.of(view, service, steady, placement.eligibility());
     Verdict verdict = blocked(service);
     if (verdict == null) {
       verdict = job ? judgeJob(service) : judge(service, tally);
@@ -429,7 +431,7 @@ public record Convergences(
     }
     ScheduleDelay delay = ScheduleDelay.of(service, view.tasksOf(service.id()), now);
     return new ServiceHealth(
-        TaskTally.wanted(view, service),
+        TaskTally.wanted(view, service, placement.eligibility()),
         running,
         ready,
         starting,

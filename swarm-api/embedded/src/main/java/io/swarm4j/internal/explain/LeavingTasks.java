@@ -20,6 +20,7 @@ import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.Takeovers;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.View;
 import java.time.Instant;
 import java.util.Comparator;
@@ -38,10 +39,12 @@ public final class LeavingTasks {
       Comparator.comparing(Task::serviceId).thenComparing(Task::slot).thenComparing(Task::id);
 
   private final View view;
+  private final Eligibility eligibility;
   private final Obstacles obstacles;
 
   public LeavingTasks(View view, PlacementModels placement, Instant now) {
     this.view = view;
+    this.eligibility = placement.eligibility();
     this.obstacles = new Obstacles(view, placement, now);
   }
 
@@ -89,7 +92,7 @@ public final class LeavingTasks {
     Task successor = successor(task);
     return (successor != null && Objects.requireNonNull(successor.takeover()).isMove())
         || (policy.onPlacementChange() != OnPlacementChange.NEW_TASKS
-            && !service.spec().task().placement().allows(node));
+            && !eligibility.allows(service.spec(), node));
   }
 
   private @Nullable Task successor(Task task) {
@@ -142,7 +145,7 @@ public final class LeavingTasks {
   }
 
   private String budget(Service service) {
-    int wanted = TaskTally.wanted(view, service);
+    int wanted = TaskTally.wanted(view, service, eligibility);
     int most = MovePolicy.orDefault(service.spec().labels()).maxMissing().of(wanted);
     return most == 0
         ? service.name()

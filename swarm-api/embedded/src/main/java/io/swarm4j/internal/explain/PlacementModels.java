@@ -9,6 +9,7 @@ import io.swarm4j.scheduler.Explanation;
 import io.swarm4j.scheduler.PlacementEngine;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.scheduler.Verdict;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import java.lang.ref.SoftReference;
@@ -36,6 +37,7 @@ public final class PlacementModels {
   private static final int MAX_VIEWS = 4;
 
   private final PlacementOptions options;
+  private final Eligibility eligibility;
   private final Map<View, SoftReference<Model>> models = new WeakHashMap<>();
 
   /**
@@ -49,6 +51,12 @@ public final class PlacementModels {
 
   public PlacementModels(PlacementOptions options) {
     this.options = options;
+    this.eligibility = new Eligibility(options.filters());
+  }
+
+  /** Returns the scheduler's rule for the nodes on which the tasks of a spec belong. */
+  public Eligibility eligibility() {
+    return eligibility;
   }
 
   /**

@@ -12,6 +12,8 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.scheduler.Filter;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import java.util.List;
 /** Collects the problems that keep a service or its tasks from reaching the desired state. */
 public final class ServiceProblems {
   private final View view;
+  private final Eligibility eligibility;
   private final Service service;
   private final Instant now;
   private final WaitReasons waits;
@@ -30,6 +33,7 @@ public final class ServiceProblems {
 
   private ServiceProblems(View view, Service service, PlacementModels placement, Instant now) {
     this.view = view;
+    this.eligibility = placement.eligibility();
     this.service = service;
     this.now = now;
     this.waits = new WaitReasons(view, placement, now);
@@ -161,7 +165,7 @@ public final class ServiceProblems {
    */
   private void nodes() {
     if (!(service.spec().mode() instanceof ServiceMode.Global)
-        || TaskTally.wanted(view, service) > 0) {
+        || TaskTally.wanted(view, service, eligibility) > 0) {
       return;
     }
     List<Node> fit =
@@ -172,10 +176,13 @@ public final class ServiceProblems {
             : "no node can run it: "
                 + String.join(
                     ", ",
-                    fit.stream()
-                        .map(node -> node.hostname() + " is " + Obstacles.standing(node))
-                        .toList());
+                    fit.stream().map(node -> node.hostname() + " is " + obstacle(node)).toList());
     whole(TaskState.NEW, new Reason.NoSuitableNode(List.of()), text);
+  }
+
+  private String obstacle(Node node) {
+    Filter filter = eligibility.rejectingFilter(service.spec(), node);
+    return filter == null ? Obstacles.standing(node) : "rejected by the filter " + filter.name();
   }
 
   private static Reason allocation(PortProblem port) {

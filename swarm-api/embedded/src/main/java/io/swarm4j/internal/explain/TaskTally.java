@@ -12,6 +12,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.orchestrator.OutdatedTasks;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +51,7 @@ public record TaskTally(
    *
    * @param steady how long a task must have been running before it counts as running
    */
-  static TaskTally of(View view, Service service, Duration steady) {
+  static TaskTally of(View view, Service service, Duration steady, Eligibility eligibility) {
     int running = 0;
     boolean changing = false;
     boolean ended = false;
@@ -68,9 +69,9 @@ public record TaskTally(
         changing = true;
       }
     }
-    int wanted = wanted(view, service);
+    int wanted = wanted(view, service, eligibility);
     TaskTally tally = new TaskTally(wanted, running, 0, 0, changing, steadyAt);
-    return ended && !changing ? tally.withEnded(view, service, steady) : tally;
+    return ended && !changing ? tally.withEnded(view, service, steady, eligibility) : tally;
   }
 
   /**
@@ -93,7 +94,8 @@ public record TaskTally(
    * <p>This method may also postpone {@code steadyAt}, which is the time from which the service
    * counts as stable. A task that replaces a crashed task must run for longer before it counts.
    */
-  private TaskTally withEnded(View view, Service service, Duration steady) {
+  private TaskTally withEnded(
+      View view, Service service, Duration steady, Eligibility eligibility) {
     int done = 0;
     int lost = 0;
     Instant proven = steadyAt;
@@ -105,7 +107,7 @@ public record TaskTally(
         proven = latest(proven, stableAt(view, service, tasks, steady));
       } else if (newest.desiredState() == TaskState.SHUTDOWN
           && endedByItself(newest)
-          && isWanted(view, service, slot)) {
+          && isWanted(view, eligibility, service, slot)) {
         if (isDone(service, newest) && !OutdatedTasks.isOutdated(view, service, newest)) {
           done++;
         } else if (newest.specVersion() == service.specVersion()) {
@@ -227,7 +229,7 @@ public record TaskTally(
    * Returns the number of tasks that a service should currently have. For a global service, this is
    * the number of eligible nodes.
    */
-  public static int wanted(View view, Service service) {
+  public static int wanted(View view, Service service, Eligibility eligibility) {
     ServiceMode mode = service.spec().mode();
     if (mode instanceof ServiceMode.Replicated replicated) {
       return replicated.replicas();
@@ -238,25 +240,32 @@ public record TaskTally(
     Service stable = service.stable();
     ImageNodes images = new ImageNodes(view.nodes(), stable.spec().task());
     for (Node node : view.nodes()) {
-      nodes += isWanted(view, stable, node, images) ? 1 : 0;
+      nodes += isWanted(view, eligibility, stable, node, images) ? 1 : 0;
     }
     return nodes;
   }
 
-  private static boolean isWanted(View view, Service service, SlotKey slot) {
+  private static boolean isWanted(
+      View view, Eligibility eligibility, Service service, SlotKey slot) {
     @Nullable Node node = slot instanceof SlotKey.OnNode on ? view.node(on.node()) : null;
     return slot instanceof SlotKey.Numbered
         || (node != null
-            && isWanted(view, service, node, new ImageNodes(view.nodes(), service.spec().task())));
+            && isWanted(
+                view,
+                eligibility,
+                service,
+                node,
+                new ImageNodes(view.nodes(), service.spec().task())));
   }
 
   /**
    * Returns whether a global service should have a task on the node. A node that is paused or lacks
    * the image counts only if it already has a task.
    */
-  private static boolean isWanted(View view, Service service, Node node, ImageNodes images) {
+  private static boolean isWanted(
+      View view, Eligibility eligibility, Service service, Node node, ImageNodes images) {
     return !node.mustBeEmpty()
-        && service.spec().task().placement().allows(node)
+        && eligibility.allows(service.spec(), node)
         && ((node.spec().availability() != Availability.PAUSE && images.test(node))
             || view.tasksIn(service.id(), new SlotKey.OnNode(node.id())).stream()
                 .anyMatch(Task::isDesiredAlive));

@@ -236,7 +236,7 @@ public final class DryRun implements AutoCloseable {
             moves.add(
                 new ServiceMoves(
                     service.qualifiedName(),
-                    TaskTally.wanted(store.view(), service),
+                    TaskTally.wanted(store.view(), service, placement.eligibility()),
                     course.fewestRunning,
                     course.steps));
           }
