@@ -26,6 +26,7 @@ import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -347,26 +348,38 @@ final class NodeLiveness {
 
   /**
    * Checks whether the leader is waiting for a node without a session to restart, and marks such a
-   * node as disconnected. The wait begins at the first call, so a new leader waits anew.
+   * node as disconnected. The wait begins at the first call.
    */
   private boolean awaitsRestart(Transaction tx, Node node) {
-    Duration wait = RestartNotice.of(node.description()).orElse(null);
-    Control present = control;
-    if (wait == null || present == null || node.status().state() == NodeState.DOWN) {
+    if (control == null || !RestartNotice.isAway(node)) {
       return false;
     }
     Restart known = restarts.get(node.id());
     if (known != null && known.overdue) {
       return false;
     } else if (known == null) {
-      Restart restart = new Restart();
-      restarts.put(node.id(), restart);
-      present.after(wait, later -> giveUpRestart(later, node.id(), restart));
+      beginWait(node, RestartNotice.of(node.description()).orElseThrow());
     }
     if (node.status().state() != NodeState.DISCONNECTED) {
       tx.put(node.withStatus(node.status().to(NodeState.DISCONNECTED, RESTARTING, tx.now())));
     }
     return true;
+  }
+
+  private void beginWait(Node node, Duration wait) {
+    Restart restart = new Restart();
+    restarts.put(node.id(), restart);
+    Objects.requireNonNull(control).after(wait, later -> giveUpRestart(later, node.id(), restart));
+  }
+
+  /**
+   * Continues the wait that an earlier leader has begun. The node may have returned while there was
+   * no leader, so it gets at least the time that every node has to find a new leader.
+   */
+  private void continueWait(Transaction tx, Node node, Duration toRegister) {
+    Duration whole = RestartNotice.of(node.description()).orElseThrow();
+    Duration left = whole.minus(Duration.between(node.status().since(), tx.now()));
+    beginWait(node, Collections.min(List.of(whole, Collections.max(List.of(left, toRegister)))));
   }
 
   private void giveUpRestart(Transaction tx, NodeId id, Restart restart) {
@@ -489,6 +502,9 @@ final class NodeLiveness {
       if (node.status().state() == NodeState.DOWN) {
         scheduleOrphaning(node);
       } else {
+        if (RestartNotice.isAway(node) && node.status().state() == NodeState.DISCONNECTED) {
+          continueWait(tx, node, usual);
+        }
         unmarked.add(node.id());
         reconnectGrace.note(tx, node.id());
       }

@@ -11,6 +11,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ImageNodes;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
@@ -22,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Creates and replaces the tasks of jobs, which are services whose tasks run to completion.
  *
  * <p>A run of a replicated job has one slot for each required completion, and fills at most {@code
- * maxConcurrent} slots at a time. A run of a global job has one slot on each node that is ready,
- * active and satisfies the constraints. If a global job runs on deployment, its finished run is
- * reopened when another node becomes eligible.
+ * maxConcurrent} slots at a time. A run of a global job has one slot on each node that is ready or
+ * restarting, active and satisfies the constraints. If a global job runs on deployment, its
+ * finished run is reopened when another node becomes eligible.
  *
  * <p>A failed task is replaced in its slot according to the restart policy. If the policy allows no
  * replacement, the slot has failed permanently, and the run fails once its other tasks have
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobServices {
   private static final Reason DONE = new Reason.Stopped("another task has completed its slot");
+  private static final Reason STRANDED =
+      new Reason.Stopped("the node is no longer eligible for the job");
 
   private final RestartSupervisor restarts;
   private final LostNodes lost;
@@ -118,6 +121,9 @@ final class JobServices {
      */
     private final List<Task> superfluous = new ArrayList<>();
 
+    /** The pending tasks of a global job whose nodes will not take them any more. */
+    private final List<Task> stranded = new ArrayList<>();
+
     private int complete;
     private int alive;
     private int failed;
@@ -154,7 +160,7 @@ final class JobServices {
   }
 
   private boolean isEligible(Service service, Node node) {
-    return node.status().state() == Node.NodeState.READY
+    return (node.status().state() == Node.NodeState.READY || RestartNotice.isAway(node))
         && node.spec().availability() == Node.Availability.ACTIVE
         && restarts.placements().allows(service.spec(), node);
   }
@@ -182,6 +188,8 @@ final class JobServices {
       if (task.isDesiredAlive()) {
         if (isOver(tx, task)) {
           slots.ended.add(task);
+        } else if (isStranded(tx, service, task)) {
+          slots.stranded.add(task);
         } else {
           slots.alive++;
         }
@@ -198,6 +206,13 @@ final class JobServices {
     } else if (!leftItsNode(last)) {
       slots.failed++;
     }
+  }
+
+  private boolean isStranded(Transaction tx, Service service, Task task) {
+    Node node = task.slot() instanceof SlotKey.OnNode on ? tx.node(on.node()) : null;
+    return node != null
+        && task.state().isBefore(TaskState.ASSIGNED)
+        && (node.mustBeEmpty() || !restarts.placements().allows(service.spec(), node));
   }
 
   private boolean isOver(Transaction tx, Task task) {
@@ -232,6 +247,12 @@ final class JobServices {
         return false;
       }
       TaskWrites.shutDown(tx, slots.superfluous.remove(0), DONE, "");
+    }
+    while (!slots.stranded.isEmpty()) {
+      if (tx.isFull()) {
+        return false;
+      }
+      TaskWrites.shutDown(tx, slots.stranded.remove(0), STRANDED, "");
     }
     while (!slots.ended.isEmpty()) {
       if (tx.isFull()) {

@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If an earlier task on a reachable node does not terminate, the new task waits for that task's
  * stop grace period plus one minute, and then starts anyway. One stuck task thus cannot block its
- * slot, but two tasks may briefly overlap. The tasks of a fenced service must never overlap, so
- * their wait has no timeout. See {@link FenceGate}.
+ * slot, but two tasks may briefly overlap. The timeout starts again if the node has restarted in
+ * place meanwhile, because the node may not have received the order. The tasks of a fenced service
+ * must never overlap, so their wait has no timeout. See {@link FenceGate}.
  *
  * <p>This class owns the waiting tasks and their timers, which {@link RestartSupervisor} rebuilds
  * from the state on a new leader. It is confined to the leader's loop.
@@ -48,6 +49,7 @@ final class PendingStarts {
   private final Set<TaskId> living = new HashSet<>();
 
   private final BiConsumer<Task, Transaction> overdue;
+  private final RestartingNodes restarting;
 
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
@@ -93,7 +95,8 @@ final class PendingStarts {
    * @param overdue called when a task's restart delay ends, if the task has already terminated
    *     without having started
    */
-  PendingStarts(BiConsumer<Task, Transaction> overdue) {
+  PendingStarts(BiConsumer<Task, Transaction> overdue, RestartingNodes restarting) {
+    this.restarting = restarting;
     this.overdue = overdue;
   }
 
@@ -220,6 +223,11 @@ final class PendingStarts {
   void onStopRequested(Transaction tx, TaskId predecessor) {
     if (living.remove(predecessor)) {
       giveUpLater(tx, predecessor);
+      Task task = tx.task(predecessor);
+      Node node = task == null ? null : nodeOf(tx, task);
+      if (node != null && !isReachable(node)) {
+        lost(node, tx); // The node was already down when the replacement began to wait.
+      }
     }
   }
 
@@ -277,14 +285,18 @@ final class PendingStarts {
       return;
     }
     if (!tx.specOf(task).isFenced()) {
-      control.after(tx.stopGraceOf(task).plus(TIME_TO_KILL), later -> giveUp(later, predecessor));
+      long since = tx.revision();
+      control.after(
+          tx.stopGraceOf(task).plus(TIME_TO_KILL), later -> giveUp(later, predecessor, since));
     }
   }
 
-  private void giveUp(Transaction tx, TaskId predecessor) {
+  private void giveUp(Transaction tx, TaskId predecessor, long since) {
     Task task = tx.task(predecessor);
     Node node = task == null ? null : nodeOf(tx, task);
-    if (task != null && node != null && !isReachable(node) && isAwaitedThere(tx, task)) {
+    if (task != null
+        && node != null
+        && (isReachable(node) ? restarting.wasAwayAfter(node, since) : isAwaitedThere(tx, task))) {
       giveUpLater(tx, predecessor);
     } else {
       ended(predecessor, tx);

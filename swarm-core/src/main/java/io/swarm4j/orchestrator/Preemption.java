@@ -9,6 +9,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -142,7 +143,9 @@ public final class Preemption implements Reconciler {
   }
 
   private static boolean isWaiting(Task task) {
-    return task.status().reason() instanceof Reason.NoSuitableNode && task.isDesiredAlive();
+    return task.status().reason() instanceof Reason.NoSuitableNode
+        && task.isDesiredAlive()
+        && !TaskWaits.isWaitingForHome(task);
   }
 
   /**

@@ -5,6 +5,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Takeover.Cause;
@@ -39,8 +40,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RestartSupervisor implements Reconciler {
   private final RestartHistories histories = new RestartHistories();
-  private final PendingStarts starts = new PendingStarts(this::overdue);
-  private final Takeovers takeovers = new Takeovers(starts);
+  private final RestartingNodes restarting = new RestartingNodes();
+  private final PendingStarts starts = new PendingStarts(this::overdue, restarting);
+  private final Takeovers takeovers = new Takeovers(starts, restarting);
   private final Moves moves = new Moves(this);
   private BiConsumer<Task, Transaction> overdueListener = (task, tx) -> {};
 
@@ -63,6 +65,7 @@ public final class RestartSupervisor implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
+    restarting.begin(tx);
     starts.begin(newControl);
     moves.begin(newControl);
     for (Service service : tx.services()) {
@@ -123,6 +126,9 @@ public final class RestartSupervisor implements Reconciler {
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
+    if (restarting.follow(changes, tx)) {
+      takeovers.retryDelayed(tx);
+    }
     for (Change change : changes) {
       if (change.latest() instanceof Task task) {
         taskChanged(task, change.after() == null, tx);
@@ -337,6 +343,16 @@ public final class RestartSupervisor implements Reconciler {
    */
   void resume(Transaction tx, Task next) {
     takeovers.consider(tx, next);
+  }
+
+  /** Returns the restarting node for which the roll-out of a service must wait, or null. */
+  @Nullable Node awaitedNode(State state, ServiceId service) {
+    return restarting.awaitedBy(state, service);
+  }
+
+  /** Checks whether an old task of the service keeps running only because a node is restarting. */
+  boolean hasDelayedTakeover(ServiceId service) {
+    return takeovers.isDelayed(service);
   }
 
   Placements placements() {

@@ -18,6 +18,7 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.VolumeHomes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -61,10 +62,14 @@ final class Rollout {
   private final boolean rollback;
   private final ArrayDeque<SlotKey> waiting;
 
-  /** The slots that were skipped because no node could take their new task. */
+  /**
+   * The slots that were skipped because no node could take their new task, or because a node is
+   * restarting.
+   */
   private final Set<SlotKey> unschedulable = new TreeSet<>();
 
   private Set<SlotKey> reportedUnschedulable = Set.of();
+  private @Nullable NodeId reportedNode;
 
   private int total;
   private final Map<TaskId, Replacement> byNewTask = new LinkedHashMap<>();
@@ -100,8 +105,10 @@ final class Rollout {
      * Reports the slots that keep the roll-out from finishing because their new task cannot be
      * scheduled. This method is called whenever that set changes. As long as the roll-out is still
      * replacing tasks in other slots, it is not blocked, and the set is empty.
+     *
+     * @param restarting the restarting node for which the roll-out waits, or null
      */
-    void waits(Transaction tx, Rollout rollout, Set<SlotKey> slots);
+    void waits(Transaction tx, Rollout rollout, Set<SlotKey> slots, @Nullable Node restarting);
 
     /**
      * Called when the roll-out starts or stops waiting for the first task of the new spec to run.
@@ -295,9 +302,16 @@ final class Rollout {
     if (busy == 0 && !mayStartAnother()) {
       held.addAll(unschedulable);
     }
-    if (!hasEnded() && !held.equals(reportedUnschedulable)) {
+    Node restarting = areAllSlotsDone() ? null : restarts.awaitedNode(tx, service);
+    NodeId node = restarting == null ? null : restarting.id();
+    if (reportedNode != null) {
+      lastProgress = tx.now(); // The wait for a node does not count against the progress deadline.
+    }
+    if (!hasEnded()
+        && !(held.equals(reportedUnschedulable) && Objects.equals(node, reportedNode))) {
+      reportedNode = node;
       reportedUnschedulable = Set.copyOf(held);
-      outcome.waits(tx, this, held);
+      outcome.waits(tx, this, held, restarting);
     }
   }
 
@@ -334,7 +348,11 @@ final class Rollout {
   }
 
   private boolean areAllSlotsDone() {
-    return waiting.isEmpty() && busy == 0 && unschedulable.isEmpty() && retried.isEmpty();
+    return waiting.isEmpty()
+        && busy == 0
+        && unschedulable.isEmpty()
+        && retried.isEmpty()
+        && !restarts.hasDelayedTakeover(service);
   }
 
   private void finish(Transaction tx) {
@@ -407,7 +425,9 @@ final class Rollout {
         return;
       }
     }
-    if (serving.isEmpty() || next.takeover() == null || next.state() == TaskState.RUNNING) {
+    if (serving.isEmpty()
+        || next.takeover() == null
+        || (next.state() == TaskState.RUNNING && restarts.awaitedNode(tx, service) == null)) {
       old.forEach(task -> retire(tx, task));
     }
     restarts.resume(tx, next);
@@ -423,9 +443,12 @@ final class Rollout {
 
   /**
    * Creates the new task that will replace the running tasks of a slot. Returns null if no node has
-   * room for the new task.
+   * room for the new task, or if the roll-out waits for a restarting node.
    */
   private @Nullable Task begin(Transaction tx, Service present, SlotKey slot, List<Task> serving) {
+    if (restarts.awaitedNode(tx, service) != null) {
+      return null;
+    }
     return canStartBeside(tx, present, slot, serving)
         ? restarts.succeed(tx, present, serving, takeover(serving, order), null)
         : beginInPlace(tx, present, serving);
@@ -435,6 +458,11 @@ final class Rollout {
   private boolean canStartBeside(Transaction tx, Service present, SlotKey slot, List<Task> old) {
     NodeId homeId = LocalData.isKept(present.spec()) ? LocalData.home(tx, service, slot) : null;
     Node home = homeId == null ? null : tx.node(homeId);
+    if (home != null
+        && VolumeHomes.isExpectedBack(home)
+        && restarts.placements().allows(present.spec(), home)) {
+      return false;
+    }
     if (home != null
         && !hasRoom(tx, present, List.of(home))
         && home.id().equals(nodeWithRoomAfter(tx, present, old))) {
@@ -668,6 +696,9 @@ final class Rollout {
   private void checkProgress(Transaction tx, Duration deadline) {
     if (!phase.awaitsProgress() || !deadline.equals(policy.progressDeadline())) {
       return;
+    }
+    if (restarts.awaitedNode(tx, service) != null) {
+      lastProgress = tx.now();
     }
     Duration idle = Duration.between(ClockSteps.adjust(control, lastProgress), tx.now());
     if (idle.compareTo(deadline) >= 0) {

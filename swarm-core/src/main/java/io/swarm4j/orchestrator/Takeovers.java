@@ -55,12 +55,19 @@ public final class Takeovers {
 
   private final AddressHandover addresses = new AddressHandover();
 
-  Takeovers(PendingStarts starts) {
+  private final RestartingNodes restarting;
+
+  /** The replacement tasks that are ready but wait for a restarting node, grouped by service. */
+  private final Map<ServiceId, Set<TaskId>> delayed = new LinkedHashMap<>();
+
+  Takeovers(PendingStarts starts, RestartingNodes restarting) {
+    this.restarting = restarting;
     this.starts = starts;
   }
 
   void end() {
     prepared.clear();
+    delayed.clear();
     addresses.clear();
   }
 
@@ -159,7 +166,7 @@ public final class Takeovers {
       return;
     }
     List<Task> earlier = predecessors(tx, next);
-    if (earlier.isEmpty() || isHeldUp(tx, next, takeover)) {
+    if (earlier.isEmpty() || isHeldUp(tx, next, takeover) || delay(tx, next, takeover, earlier)) {
       return;
     }
     if (!runsBeside(next, takeover)
@@ -180,6 +187,32 @@ public final class Takeovers {
         && !takeover.startsFirst()
         && service != null
         && ServiceWrites.isPaused(service);
+  }
+
+  /**
+   * Checks whether a takeover must wait for a restarting node, and if so, remembers the takeover.
+   */
+  private boolean delay(Transaction tx, Task next, Takeover takeover, List<Task> earlier) {
+    boolean waits = restarting.delays(tx, takeover, earlier);
+    if (waits) {
+      delayed.computeIfAbsent(next.serviceId(), any -> new LinkedHashSet<>()).add(next.id());
+    }
+    return waits;
+  }
+
+  boolean isDelayed(ServiceId service) {
+    return delayed.containsKey(service);
+  }
+
+  void retryDelayed(Transaction tx) {
+    List<TaskId> all = delayed.values().stream().flatMap(Set::stream).toList();
+    delayed.clear();
+    for (TaskId id : all) {
+      Task next = tx.task(id);
+      if (next != null) {
+        consider(tx, next);
+      }
+    }
   }
 
   private boolean isReady(Task next, Takeover takeover) {
@@ -264,7 +297,8 @@ public final class Takeovers {
           || !next.isDesiredAlive()
           || !isReady(next, takeover)
           || isHeldUp(tx, next, takeover)
-          || predecessors(tx, next).isEmpty()) {
+          || predecessors(tx, next).isEmpty()
+          || delay(tx, next, takeover, predecessors(tx, next))) {
         i.remove();
         continue;
       }

@@ -106,8 +106,10 @@ public final class Updater implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     releases.reconcile(changes, tx);
     boolean room = false;
+    boolean absences = false;
     boolean arrivals = false;
     for (Change change : changes) {
+      absences |= RestartingNodes.beginsOrEndsAbsence(change);
       room |= !rollouts.isEmpty() && makesRoom(change);
       arrivals |= !rollouts.isEmpty() && arrives(change);
       if (change.after() instanceof Task task) {
@@ -146,10 +148,10 @@ public final class Updater implements Reconciler {
       }
     }
     for (Rollout rollout : List.copyOf(rollouts.values())) {
-      if (room || (arrivals && rollout.seeksNeighbors())) {
+      if (room || absences || (arrivals && rollout.seeksNeighbors())) {
         rollout.recheck();
       }
-      if (rollout.mayStartAnother()) {
+      if (rollout.mayStartAnother() || absences) {
         rollout.step(tx);
       }
     }
@@ -413,7 +415,7 @@ public final class Updater implements Reconciler {
    * traffic. Does nothing unless the slot has a task that is both up to date and serving. This
    * completes a start-first replacement, even while the roll-out is paused.
    */
-  private static void retireOld(Transaction tx, Task running) {
+  private void retireOld(Transaction tx, Task running) {
     Service service = tx.service(running.serviceId());
     if (service != null) {
       retireOld(tx, service, running.slot());
@@ -426,7 +428,7 @@ public final class Updater implements Reconciler {
    * original task is still running. Returns false if the transaction reached its size limit before
    * all slots were processed.
    */
-  private static boolean retireOld(Transaction tx, Service service) {
+  private boolean retireOld(Transaction tx, Service service) {
     if (ServiceWrites.mayStartFirst(service)) {
       for (SlotKey slot : tx.slotsOf(service.id())) {
         if (tx.isFull()) {
@@ -438,11 +440,13 @@ public final class Updater implements Reconciler {
     return true;
   }
 
-  private static void retireOld(Transaction tx, Service service, SlotKey slot) {
+  private void retireOld(Transaction tx, Service service, SlotKey slot) {
     List<Task> tasks = tx.tasksIn(service.id(), slot);
     if (tasks.size() > 1 && tasks.stream().anyMatch(task -> takesOver(tx, service, task))) {
       for (Task task : tasks) {
-        if (task.isDesiredAlive() && OutdatedTasks.isOutdated(tx, service, task)) {
+        boolean isDelayed =
+            restarts.hasDelayedTakeover(service.id()) && Takeovers.hasSuccessor(tx, task);
+        if (task.isDesiredAlive() && !isDelayed && OutdatedTasks.isOutdated(tx, service, task)) {
           Rollout.retire(tx, task);
         }
       }
@@ -538,9 +542,12 @@ public final class Updater implements Reconciler {
     }
 
     @Override
-    public void waits(Transaction tx, Rollout rollout, Set<SlotKey> slots) {
+    public void waits(
+        Transaction tx, Rollout rollout, Set<SlotKey> slots, @Nullable Node restarting) {
       Service service = tx.service(rollout.service());
-      if (service != null) {
+      if (service != null && restarting != null) {
+        recordWaitReason(tx, service, "node " + restarting.hostname() + " is restarting");
+      } else if (service != null) {
         List<SlotKey> full = slots.stream().filter(slot -> !isLeft(tx, service, slot)).toList();
         recordWaitReason(
             tx, service, full.isEmpty() ? "" : "no node has room for " + names(tx, service, full));

@@ -108,6 +108,9 @@ final class VolumeKeeper implements Reconciler {
         VolumeClaims.nodeRemoved(tx, node.id());
         PendingDeletions.of(tx, node.id()).forEach(deletion -> tx.delete(deletion.id()));
       } else if (change.after() instanceof Node node) {
+        if (change.before() instanceof Node before && !before.hostname().equals(node.hostname())) {
+          VolumeClaims.nodeRenamed(tx, node);
+        }
         adoptFromIfDown(tx, node);
       } else {
         homesChanged |= change.latest() instanceof Volume || change.latest() instanceof Scope;

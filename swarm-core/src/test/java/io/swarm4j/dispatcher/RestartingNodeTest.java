@@ -61,7 +61,7 @@ class RestartingNodeTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aNewLeaderWaitsToo(boolean hasFailover) {
+  void aNewLeaderWaitsForTheRestOfTheTime(boolean hasFailover) {
     FakeNode node = join(hasFailover);
     restart(node);
     swarm.passSeconds(100);
@@ -71,7 +71,21 @@ class RestartingNodeTest {
     swarm.log.gainLeadership();
     swarm.time.settle();
 
-    assertDownAfter(node, 180);
+    assertDownAfter(node, 80);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderThatIsElectedAfterTheWaitGivesTheNodeTimeToRegister(boolean hasFailover) {
+    FakeNode node = join(hasFailover);
+    restart(node);
+
+    swarm.log.loseLeadership();
+    swarm.passSeconds(300);
+    swarm.log.gainLeadership();
+    swarm.time.settle();
+
+    assertDownAfter(node, 30);
   }
 
   @ParameterizedTest

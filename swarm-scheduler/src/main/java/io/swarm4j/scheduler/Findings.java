@@ -13,6 +13,7 @@ import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.PublishMode;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.scheduler.Remedy.Subject;
 import java.util.HashMap;
 import java.util.List;
@@ -157,7 +158,10 @@ final class Findings {
   private void availability(Node node) {
     Availability availability = node.spec().availability();
     if (availability == Availability.ACTIVE) {
-      String state = node.status().state().name().toLowerCase(Locale.ROOT);
+      String state =
+          RestartNotice.isAway(node)
+              ? "restarting"
+              : node.status().state().name().toLowerCase(Locale.ROOT);
       add(
           Checks.READY,
           state,

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SchedulingState {
   /**
-   * The scheduler ignores the task, because it has no addresses yet, is waiting for quota, has
-   * terminated, or was stopped before it was placed.
+   * The scheduler ignores the task, because it has no addresses yet, is waiting for quota or for
+   * the node with its data, has terminated, or was stopped before it was placed.
    */
   static final int NONE = 0;
 
@@ -36,7 +36,9 @@ final class SchedulingState {
   static int of(Task task) {
     TaskState state = task.state();
     if (state == TaskState.PENDING) {
-      if (!task.isDesiredAlive() || TaskWaits.isWaitingForQuota(task)) {
+      if (!task.isDesiredAlive()
+          || TaskWaits.isWaitingForQuota(task)
+          || TaskWaits.isWaitingForHome(task)) {
         return NONE;
       }
       return task.nodeId() == null ? WAITING : BOUND;

@@ -43,12 +43,14 @@ final class SchedulingTurns {
   private final PreemptionReservation reservations;
   private final ClusterModel model;
   private final QuotaGate quotas;
+  private final HomeGate homes;
 
   SchedulingTurns(PlacementOptions options, Control control, State state) {
     this.control = control;
     this.model = PlacementEngine.newModel(state, options, backlog);
     this.reservations = new PreemptionReservation(model);
     this.quotas = new QuotaGate(state);
+    this.homes = new HomeGate(options, state);
     backlog.attach(model);
     model.load(state);
   }
@@ -88,7 +90,7 @@ final class SchedulingTurns {
     while (!backlog.statusUpdateQueue.isEmpty() && !tx.isFull()) {
       updateStatuses(backlog.statusUpdateQueue.element(), tx);
     }
-    if (!quotas.release(tx) || !backlog.isEmpty()) {
+    if (!homes.release(tx) || !quotas.release(tx) || !backlog.isEmpty()) {
       control.again();
     }
   }
@@ -180,7 +182,9 @@ final class SchedulingTurns {
         at = 0;
       }
       Task task = tasks[at];
-      if (task == null || (group.keepsData && bindsToHome(task, tx)) || !quotas.admits(task, tx)) {
+      if (task == null
+          || (group.keepsData && (bindsToHome(task, tx) || !homes.admits(task, tx)))
+          || !quotas.admits(task, tx)) {
         waiting.skip();
         at++;
         continue;

@@ -1,10 +1,12 @@
 package io.swarm4j.model.internal;
 
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's announcement that its process is about to be replaced while its tasks keep running.
@@ -35,5 +37,16 @@ public final class RestartNotice {
         .filter(seconds -> seconds.matches("[0-9]{1,9}"))
         .map(
             seconds -> Duration.ofSeconds(Math.min(Long.parseLong(seconds), MAX_WAIT.toSeconds())));
+  }
+
+  /**
+   * Checks whether a node is away for a restart in place. That lasts from its notice until its next
+   * process registers, or until the leader stops waiting and marks the node as down. The node's
+   * tasks keep running meanwhile, but the node follows no orders.
+   */
+  public static boolean isAway(@Nullable Node node) {
+    return node != null
+        && node.status().state() != Node.NodeState.DOWN
+        && of(node.description()).isPresent();
   }
 }

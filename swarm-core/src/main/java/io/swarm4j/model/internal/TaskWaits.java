@@ -5,6 +5,9 @@ import io.swarm4j.model.Task;
 
 /** Classifies the reasons why the scheduler has left a task pending. */
 public final class TaskWaits {
+  /** The name of the check that keeps a task pending until the node with its data is back. */
+  public static final String HOME = "swarm4j.volume-home";
+
   private TaskWaits() {}
 
   /**
@@ -18,5 +21,12 @@ public final class TaskWaits {
   /** Returns whether the task is pending because it would exceed its scope's quota. */
   public static boolean isWaitingForQuota(Task task) {
     return task.status().reason() instanceof Reason.Quota;
+  }
+
+  /** Returns whether the task is pending until the node with its volume data is back. */
+  public static boolean isWaitingForHome(Task task) {
+    return task.status().reason() instanceof Reason.NoSuitableNode why
+        && why.verdicts().size() == 1
+        && why.verdicts().get(0).filter().equals(HOME);
   }
 }

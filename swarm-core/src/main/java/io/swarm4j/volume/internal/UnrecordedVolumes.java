@@ -187,13 +187,14 @@ public final class UnrecordedVolumes {
   }
 
   /**
-   * Returns a schedulable node that has reported one of the named volumes although the swarm has
-   * not recorded that volume on it. Returns null if there is no such node.
+   * Returns a node that is schedulable or expected back, and that has reported one of the named
+   * volumes although the swarm has not recorded that volume on it. Returns null if there is no such
+   * node.
    */
   static @Nullable NodeId holder(State state, String scope, List<String> names) {
     ScopeId scopeId = scopeId(state, scope);
     return holders(state)
-        .filter(Node::isSchedulable)
+        .filter(node -> node.isSchedulable() || VolumeHomes.isExpectedBack(node))
         .map(Node::id)
         .filter(
             node ->

@@ -327,4 +327,24 @@ public final class VolumeClaims {
       tx.put(volume.withClaims(claims));
     }
   }
+
+  /**
+   * Records the new host name of a node in its volumes, by which users and a rejoining machine find
+   * them.
+   */
+  public static void nodeRenamed(Transaction tx, Node node) {
+    for (Volume volume : tx.volumes()) {
+      if (volume.home().equals(node.id())) {
+        tx.put(
+            new Volume(
+                volume.id(),
+                volume.meta(),
+                volume.name(),
+                volume.home(),
+                node.hostname(),
+                volume.claims(),
+                volume.awaited()));
+      }
+    }
+  }
 }

@@ -2,6 +2,7 @@ package io.swarm4j.volume.internal;
 
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.MovePolicy;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -10,6 +11,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.ScopePolicies;
@@ -166,6 +168,16 @@ public final class VolumeHomes {
             .map(VolumeName::source)
             .toList();
     return UnrecordedVolumes.holder(Confinement.whole(state), task.scope(), names);
+  }
+
+  /**
+   * Checks whether a node is only briefly unable to take tasks, and so remains the home of its
+   * volumes. The node is restarting in place, or has yet to register with a new leader. The leader
+   * limits both waits by marking the node as down.
+   */
+  public static boolean isExpectedBack(Node node) {
+    return node.spec().availability() == Node.Availability.ACTIVE
+        && (RestartNotice.isAway(node) || node.status().state() == Node.NodeState.UNKNOWN);
   }
 
   private static @Nullable NodeId lastNode(State state, ServiceId service, SlotKey slot) {

@@ -167,7 +167,9 @@ public record Convergences(
     if (update != null) {
       switch (update.state()) {
         case UPDATING, ROLLBACK_STARTED -> {
-          return underWay("its roll-out is in progress", update.startedAt());
+          int wait = update.message().indexOf(", waits: ");
+          String awaited = wait < 0 ? "" : ", but" + update.message().substring(wait + 1);
+          return underWay("its roll-out is in progress" + awaited, update.startedAt());
         }
         case PAUSED, ROLLBACK_PAUSED -> {
           return stopped(service, update.message(), update.startedAt());

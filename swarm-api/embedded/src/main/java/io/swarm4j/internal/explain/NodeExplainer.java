@@ -11,6 +11,7 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.store.View;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,7 +89,10 @@ public record NodeExplainer(
               running == 0
                   ? "it is down, and other nodes take over its tasks"
                   : "it is down, and other nodes take over the tasks that may move";
-          case DISCONNECTED -> "it cannot be reached, but its tasks keep running";
+          case DISCONNECTED ->
+              RestartNotice.isAway(node)
+                  ? "it is restarting, and its tasks keep running"
+                  : "it cannot be reached, but its tasks keep running";
           default -> "it has not reported yet";
         };
     return new NodeAccount(

@@ -10,6 +10,8 @@ import io.swarm4j.model.Reason.FilterVerdict;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.internal.RestartNotice;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.scheduler.Explanation;
 import io.swarm4j.scheduler.Verdict;
 import io.swarm4j.store.View;
@@ -40,6 +42,9 @@ public final class Obstacles {
    * empty string if the task could be scheduled now.
    */
   String of(Task task) {
+    if (TaskWaits.isWaitingForHome(task)) {
+      return task.status().err();
+    }
     Explanation why = placement.explain(task, view, now);
     if (why.isPlaceable()) {
       return "";
@@ -120,6 +125,8 @@ public final class Obstacles {
       return "paused";
     } else if (node.spec().availability() == Availability.DRAIN) {
       return "drained";
+    } else if (RestartNotice.isAway(node)) {
+      return "restarting";
     }
     return node.status().state() == NodeState.DOWN
         ? "down"

@@ -11,6 +11,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Durations;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.scheduler.Filter;
 import io.swarm4j.scheduler.internal.Eligibility;
@@ -139,7 +140,9 @@ public final class ServiceProblems {
 
   private String superseded(Task task) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
-    if (node != null && node.status().state() != Node.NodeState.READY) {
+    if (node != null && RestartNotice.isAway(node)) {
+      return "its node " + node.hostname() + " is restarting";
+    } else if (node != null && node.status().state() != Node.NodeState.READY) {
       boolean unknown = node.status().state() == Node.NodeState.UNKNOWN;
       return "its node "
           + node.hostname()

@@ -1,9 +1,12 @@
 package io.swarm4j.internal.explain;
 
+import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Durations;
+import io.swarm4j.model.internal.RestartNotice;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.volume.internal.VolumeHomes;
@@ -51,10 +54,16 @@ public final class WaitReasons {
           && !before.serviceId().equals(task.serviceId())) {
         return "the task of the removed service of this name is stopping: " + before.status().err();
       }
+      Node node = before == null || before.nodeId() == null ? null : view.node(before.nodeId());
+      if (node != null && RestartNotice.isAway(node)) {
+        return "the task before it still runs on node " + node.hostname() + ", which is restarting";
+      }
       // Prefers the task's error text, if there is one. That text names the dependency that this
       // task is waiting for while the previous task keeps running.
       String awaited = task.status().err();
       return awaited.isEmpty() ? "the task before it has not ended yet" : awaited;
+    } else if (TaskWaits.isWaitingForHome(task)) {
+      return task.status().err();
     } else if (reason instanceof Reason.NoSuitableNode) {
       String removedHome = VolumeHomes.removedHome(view, task);
       if (!removedHome.isEmpty()) {

@@ -1,0 +1,109 @@
+package io.swarm4j.scheduler;
+
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.RestartNotice;
+import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.scheduler.internal.Eligibility;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.VolumeHomes;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a task pending while the node with its volume data, its home, is {@linkplain
+ * VolumeHomes#isExpectedBack expected back}. The task is not bound to its home, so it can still go
+ * to another node if the home does not return.
+ *
+ * <p>The wait is recorded in the task's status, which takes the task out of the scheduler's model
+ * and lets a new leader find it. This class is confined to the leader's loop.
+ */
+final class HomeGate {
+  private final Eligibility eligibility;
+  private final Set<TaskId> waiting = new LinkedHashSet<>();
+
+  HomeGate(PlacementOptions options, State state) {
+    this.eligibility = new Eligibility(options.filters());
+    state.services().stream()
+        .filter(VolumeHomes::hasLocalDataInAnySpec)
+        .flatMap(service -> state.tasksOf(service.id()).stream())
+        .filter(TaskWaits::isWaitingForHome)
+        .forEach(task -> waiting.add(task.id()));
+  }
+
+  /** Checks whether a task may be placed now. If not, records the reason in the task's status. */
+  boolean admits(Task task, Transaction tx) {
+    Node home = home(task, tx);
+    if (home == null || !VolumeHomes.isExpectedBack(home)) {
+      return true;
+    }
+    explain(task, home, tx);
+    waiting.add(task.id());
+    return false;
+  }
+
+  /** Returns the tasks whose wait is over to the scheduler. Returns false if work remains. */
+  boolean release(Transaction tx) {
+    for (Iterator<TaskId> i = waiting.iterator(); i.hasNext(); ) {
+      if (tx.isFull()) {
+        return false;
+      }
+      Task task = tx.task(i.next());
+      if (task == null || !TaskWaits.isWaitingForHome(task)) {
+        i.remove();
+        continue;
+      }
+      Node home = home(task, tx);
+      if (home != null && (VolumeHomes.isExpectedBack(home) || isCatchingUp(home, tx))) {
+        explain(task, home, tx);
+      } else {
+        tx.put(task.withStatus(task.status().because(Reason.InProgress.of(task.state()), "")));
+        i.remove();
+      }
+    }
+    return true;
+  }
+
+  private @Nullable Node home(Task task, State state) {
+    NodeId id = VolumeHomes.preferred(state, task);
+    Node home = id == null ? null : state.node(id);
+    return home != null && eligibility.allows(state.specOf(task), home) ? home : null;
+  }
+
+  /**
+   * Checks whether a node that has returned has yet to stop a task with volume data. Until then,
+   * that task may write to the volume, or hold the ports and resources that the waiting task needs.
+   */
+  private static boolean isCatchingUp(Node home, State state) {
+    return home.isSchedulable()
+        && state.tasksOn(home.id()).stream()
+            .filter(
+                task -> task.holdsNode() && !task.isDesiredAlive() && !task.status().isStopping())
+            .anyMatch(task -> VolumeHomes.hasLocalData(state.specOf(task)));
+  }
+
+  private static void explain(Task task, Node home, Transaction tx) {
+    String text = VolumeHomes.text(tx, task, home.hostname()) + ", which " + activity(home);
+    if (!TaskWaits.isWaitingForHome(task) || !text.equals(task.status().err())) {
+      Reason reason =
+          new Reason.NoSuitableNode(List.of(new Reason.FilterVerdict(TaskWaits.HOME, 1, text)));
+      tx.put(task.withStatus(task.status().because(reason, text)));
+    }
+  }
+
+  private static String activity(Node home) {
+    if (RestartNotice.isAway(home)) {
+      return "is restarting";
+    }
+    return home.isSchedulable()
+        ? "is stopping earlier tasks"
+        : "has not reported to the new leader yet";
+  }
+}
