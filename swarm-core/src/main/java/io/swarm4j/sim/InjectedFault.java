@@ -1,7 +1,10 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.model.Check;
+import io.swarm4j.model.HostNames;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.List;
@@ -97,6 +100,44 @@ public class InjectedFault {
    */
   public static InjectedFault kill(String machine) {
     return onMachine(machine, "is killed", c -> c.kill(machine), c -> c.powerOn(machine));
+  }
+
+  /**
+   * Returns a fault in which a node restarts in place, as with {@code swarm4j restart}. The node
+   * asks the leader to wait, and ends its process while its tasks keep running. The next process
+   * starts when the fault ends. Nothing happens if no leader confirms the wait.
+   *
+   * @param wait for how long the leader waits before it moves the node's tasks
+   * @throws io.swarm4j.model.InvalidSpecException if {@code wait} is negative or above one hour
+   * @since 0.7.0
+   */
+  public static InjectedFault restartInPlace(String machine, Duration wait) {
+    Check.of("InjectedFault")
+        .that(
+            !wait.isNegative() && wait.compareTo(RestartNotice.MAX_WAIT) <= 0,
+            "wait",
+            wait,
+            "0 to 1 hour")
+        .orThrow();
+    return onMachine(
+        machine,
+        "restarts in place",
+        c -> c.power().restartInPlace(c.machine(machine), wait),
+        c -> c.powerOn(machine));
+  }
+
+  /**
+   * Returns a fault that changes the name in a node's settings. The node has the new name from its
+   * next start, such as a {@linkplain #restartInPlace restart in place}, and keeps it after the
+   * fault has ended. Other faults still refer to the machine by its original name.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if {@code hostname} is not a valid host name
+   * @since 0.7.0
+   */
+  public static InjectedFault rename(String machine, String hostname) {
+    HostNames.require(hostname);
+    return onMachine(
+        machine, "gets the name " + hostname, c -> c.machine(machine).hostname = hostname, c -> {});
   }
 
   /**

@@ -126,6 +126,9 @@ final class MachinePower {
   }
 
   void startNode(SimulatedMachine machine) {
+    if (machine.hostname != null) {
+      machine.runtime.describeAs(machine.runtime.describe().withHostname(machine.hostname));
+    }
     Loop loop = newLoop(machine, "-agent");
     Loop watchdog = newLoop(machine, "-lease");
     machine.agentLoop = loop;
@@ -173,6 +176,7 @@ final class MachinePower {
     machine.link = null;
     machine.registered = false;
     machine.closing = false;
+    machine.restarting = false;
     machine.agentLoop = null;
     if (withTasks) {
       cluster.supervision().losesPower(machine);
@@ -224,6 +228,44 @@ final class MachinePower {
               }
             },
             cluster.users());
+  }
+
+  /**
+   * Ends a machine's process as {@code swarm4j restart} does. The process keeps running if no
+   * leader confirms the wait.
+   */
+  void restartInPlace(SimulatedMachine machine, Duration wait) {
+    Agent agent = machine.agent;
+    if (agent == null || machine.closing || machine.restarting) {
+      return;
+    }
+    machine.restarting = true;
+    machine.startsAgain = false;
+    agent
+        .prepareRestart(wait)
+        .whenComplete(
+            (done, refusal) ->
+                cluster
+                    .users()
+                    .execute(
+                        () -> {
+                          if (agent.equals(machine.agent)) {
+                            machine.restarting = false;
+                            if (refusal == null) {
+                              endForRestart(machine);
+                            }
+                          }
+                        }));
+  }
+
+  private void endForRestart(SimulatedMachine machine) {
+    if (machine.link != null) {
+      machine.link.close();
+    }
+    kill(machine);
+    if (machine.startsAgain) {
+      cluster.powerOn(machine.name);
+    }
   }
 
   void kill(SimulatedMachine machine) {
@@ -295,6 +337,7 @@ final class MachinePower {
   }
 
   void on(SimulatedMachine machine) {
+    machine.startsAgain = true;
     if (machine.closing) {
       off(machine, false); // The graceful shutdown has not finished yet, so cut it short.
     }

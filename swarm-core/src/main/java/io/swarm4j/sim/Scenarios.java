@@ -57,6 +57,7 @@ public final class Scenarios {
             operations(),
             moves(),
             volumes(),
+            restarts(),
             updateUnderNodeLoss(),
             leaderLossDuringUpdate(),
             drainDuringPartition(),
@@ -437,6 +438,17 @@ public final class Scenarios {
         "releases wait for jobs, canaries and promotion, while leaders and nodes are lost",
         swarm -> ReleasesStory.images(realistic().apply(swarm)),
         (plan, chance) -> new ReleasesStory(plan, chance).write());
+  }
+
+  /**
+   * Returns a scenario in which nodes restart in place and change their names during other work.
+   */
+  static Scenario restarts() {
+    return new Scenario(
+        "restarts",
+        "nodes restart in place and are renamed during updates, jobs, drains and elections",
+        swarm -> WorkloadStory.images(realistic().apply(swarm)).workers(2),
+        (plan, chance) -> new RestartsStory(plan, chance).write());
   }
 
   /** Returns a scenario in which tenants request more than their quotas allow. */

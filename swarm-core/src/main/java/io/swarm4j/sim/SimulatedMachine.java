@@ -25,6 +25,9 @@ final class SimulatedMachine {
   final Loop hardware;
   SimulatedRuntime runtime;
 
+  /** The name under which the machine's next process registers, or null if it was never renamed. */
+  @Nullable String hostname;
+
   /** The role in which the machine's process runs, which may lag behind the committed state. */
   NodeRole role;
 
@@ -51,6 +54,12 @@ final class SimulatedMachine {
    */
   boolean closing;
 
+  /** Whether the agent is preparing a restart in place, after which its process ends. */
+  boolean restarting;
+
+  /** Whether the next process starts as soon as the restarting process has ended. */
+  boolean startsAgain;
+
   /** Whether the machine's process is paused. */
   boolean paused;
 
@@ -63,6 +72,7 @@ final class SimulatedMachine {
   SimulatedMachine(
       String name, NodeRole role, String address, Loop hardware, SimulatedRuntime runtime) {
     this.name = name;
+
     this.role = role;
     this.address = address;
     this.hardware = hardware;

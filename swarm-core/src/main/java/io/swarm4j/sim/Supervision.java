@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ final class Supervision {
   private final FencingInvariants fencing = new FencingInvariants(this::breach);
 
   private final List<Consumer<Commit>> checkers = new ArrayList<>();
+  private final List<BiConsumer<String, SimulatedContainer>> startCheckers = new ArrayList<>();
   private final WireRules wire;
   private ConvergenceInvariants convergence;
   private @Nullable InvariantViolation violation;
@@ -225,6 +227,7 @@ final class Supervision {
     }
     if (enabled) {
       fencing.starting(machine, container);
+      startCheckers.forEach(checker -> checker.accept(machine, container));
     }
   }
 
@@ -234,6 +237,13 @@ final class Supervision {
    */
   void onCommit(Consumer<Commit> checker) {
     checkers.add(checker);
+  }
+
+  /**
+   * Registers an additional checker, which receives each task that starts and its machine's name.
+   */
+  void onStart(BiConsumer<String, SimulatedContainer> checker) {
+    startCheckers.add(checker);
   }
 
   FencingInvariants fencing() {
