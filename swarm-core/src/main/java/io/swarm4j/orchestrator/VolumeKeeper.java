@@ -16,6 +16,7 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.JoinOrder;
 import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import io.swarm4j.volume.internal.VolumeCatalog;
@@ -86,6 +87,7 @@ final class VolumeKeeper implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     boolean homesChanged = false;
     for (Change change : changes) {
+      JoinOrder.follow(tx, change);
       if (change.latest() instanceof Task task) {
         if (!services.isEmpty() && services.contains(task.serviceId())) {
           taskChanged(tx, (Task) change.before(), task);

@@ -175,7 +175,7 @@ public final class UnrecordedVolumes {
     Node home = state.node(volume.home());
     return !node.id().equals(volume.home())
         && node.hostname().equals(home == null ? volume.hostname() : home.hostname())
-        && !node.meta().createdAt().isBefore(volume.meta().createdAt())
+        && JoinOrder.joinedAfter(state, node, volume)
         && !volume.name().contains(volume.home().toString());
   }
 
