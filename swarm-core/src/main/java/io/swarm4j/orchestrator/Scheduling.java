@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the scheduler of a control loop. */
 final class Scheduling {
-  private static final Placements UNREGISTERED = new ConstraintsOnly();
+  static final Placements UNREGISTERED = new ConstraintsOnly();
 
   private Scheduling() {}
 

@@ -1,11 +1,15 @@
 package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.util.Comparator;
@@ -13,16 +17,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A simple replacement for the allocator and the scheduler. It assigns each task to the eligible
  * node with the fewest tasks.
  */
-final class PlainPlacement implements Reconciler {
+final class PlainPlacement implements Reconciler, Placements {
   private final Set<TaskId> waiting = new LinkedHashSet<>();
 
   @Override
   public void begin(Control control, Transaction tx) {
+    ((Placements.Registry) control).register(this);
     tx.tasks().stream()
         .filter(task -> task.state().isBefore(TaskState.ASSIGNED))
         .forEach(task -> waiting.add(task.id()));
@@ -59,6 +65,30 @@ final class PlainPlacement implements Reconciler {
             task.withStatus(status(task, TaskState.PENDING, new Reason.NoSuitableNode(List.of()))));
       }
     }
+  }
+
+  @Override
+  public boolean allows(ServiceSpec spec, Node node) {
+    return spec.task().placement().allows(node);
+  }
+
+  @Override
+  public NodeId firstWithRoom(
+      Transaction tx, Service service, Iterable<Node> candidates, List<Task> stopped) {
+    Set<TaskId> gone = stopped.stream().map(Task::id).collect(Collectors.toSet());
+    for (Node node : candidates) {
+      if (node.isSchedulable()
+          && allows(service.spec(), node)
+          && NodeLoad.without(tx, node.id(), gone).hasRoomFor(service.id(), service.spec(), node)) {
+        return node.id();
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public Capacity capacity(Transaction tx, Service service) {
+    return Scheduling.UNREGISTERED.capacity(tx, service);
   }
 
   private static TaskStatus status(Task task, TaskState state, Reason reason) {
