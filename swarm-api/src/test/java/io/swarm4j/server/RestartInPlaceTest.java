@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,9 @@ class RestartInPlaceTest {
   void endNodes() {
     for (Host host : HOSTS.all()) {
       try {
-        String pid = RestartSocket.ask(socket(host), Map.of("action", "status")).getProperty("pid");
+        String pid =
+            RestartSocket.ask(socket(host), Map.of("action", "status"), Duration.ofSeconds(30))
+                .getProperty("pid");
         ProcessHandle node = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
         node.destroy();
         node.onExit().join();
@@ -69,12 +72,26 @@ class RestartInPlaceTest {
           .endsWith("status 0");
       assertEchoes(client);
     }
-    // This version fails only after it has taken over the containers, because its port is in use.
+    // The check finds that the port of this version is in use.
     started.add(on(worker, "exec busybox nc -ll -p 9323 -e true").start());
     Path failing = home.resolve("failing");
     Files.writeString(
         failing, "#!/bin/sh\nexec " + launcher() + " \"$@\" --monitor 127.0.0.1:9323");
     assertThat(failing.toFile().setExecutable(true)).isTrue();
+    assertThat(restart(worker, failing))
+        .contains("keeps running as before", "'monitor' cannot listen")
+        .endsWith("status 1");
+
+    // This version passes the check, and fails only after it has taken over the containers.
+    Files.writeString(
+        failing,
+        """
+        #!/bin/sh
+        case "$*" in *--check-restart) exit;; esac
+        rm %s/h2/restart-deadline
+        exec %s "$@" --monitor 127.0.0.1:9323
+        """
+            .formatted(home, launcher()));
     assertThat(restart(worker, failing))
         .contains("has ended during its start", "containers keep running")
         .endsWith("status 1");

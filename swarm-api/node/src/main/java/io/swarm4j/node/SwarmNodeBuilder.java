@@ -31,6 +31,7 @@ import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.formation.FormationFile;
 import io.swarm4j.node.internal.formation.MemberLists;
+import io.swarm4j.node.internal.membership.DataPlanes;
 import io.swarm4j.node.internal.membership.FailoverSettings;
 import io.swarm4j.node.internal.pki.ClusterSecret;
 import io.swarm4j.raft.RaftTiming;
@@ -601,28 +602,7 @@ public final class SwarmNodeBuilder {
    * @throws SwarmException if the data directory cannot be used or its content is damaged
    */
   public SwarmNode start() {
-
-    ArtifactVersions.check();
-    Check.of("SwarmNode")
-        .that(
-            members == null || !secrets.isEmpty(),
-            Code.MISSING,
-            "secret",
-            "",
-            "a secret that all members share; call secret(...) on the builder with the same random text on every member, such as the output of `openssl rand -hex 32`")
-        .that(
-            members != null || secrets.isEmpty(),
-            Code.MISSING,
-            "members",
-            "",
-            "the addresses of the members; they are required when secret is set")
-        .that(
-            members != null || clusterId == null,
-            Code.MISSING,
-            "members",
-            "",
-            "the addresses of the members; they are required when clusterId is set")
-        .orThrow();
+    checkMembership();
     NodeSettings settings = settings();
     new WorkerOverview(addedRuntimes, time.now())
         .logInCluster(members == null ? List.of() : members.entries());
@@ -651,6 +631,63 @@ public final class SwarmNodeBuilder {
     } finally {
       SharedThreads.leaveCallingThread();
     }
+  }
+
+  /**
+   * Checks these settings against each other and against the data directory, without starting a
+   * node or changing a file. Another process may be using the directory, so an application can call
+   * this method before it {@linkplain SwarmNode#prepareRestart replaces} that process. Ports, the
+   * runtime and a manager's log are not checked.
+   *
+   * @throws io.swarm4j.model.SwarmException if a node could not start with these settings
+   * @since 0.7.0
+   */
+  public void validate() {
+    checkMembership();
+    NodeSettings settings = settings();
+    try (NodeDirectory saved = NodeDirectory.inspect(directory, unlockKey)) {
+      NodeDirectory.Memory memory = saved.savedMembership();
+      if (memory == null) {
+        return;
+      }
+      DataPlanes.requireNoOther(settings, memory.address());
+      saved.addressSelection(); // Throws if the file is damaged.
+      if (!saved.isLocked()) {
+        ClusterId own = saved.credentials().identity().cluster();
+        Check.of("SwarmNode")
+            .that(
+                clusterId == null || clusterId.equals(own),
+                Code.CONTRADICTION,
+                "clusterId",
+                clusterId,
+                own + ", the id of the swarm in " + directory)
+            .orThrow();
+      }
+    }
+  }
+
+  private void checkMembership() {
+    ArtifactVersions.check();
+    Check.of("SwarmNode")
+        .that(
+            members == null || !secrets.isEmpty(),
+            Code.MISSING,
+            "secret",
+            "",
+            "a secret that all members share; call secret(...) on the builder with the same random text on every member, such as the output of `openssl rand -hex 32`")
+        .that(
+            members != null || secrets.isEmpty(),
+            Code.MISSING,
+            "members",
+            "",
+            "the addresses of the members; they are required when secret is set")
+        .that(
+            members != null || clusterId == null,
+            Code.MISSING,
+            "members",
+            "",
+            "the addresses of the members; they are required when clusterId is set")
+        .orThrow();
   }
 
   private String defaultName(@Nullable HostPort listening) {

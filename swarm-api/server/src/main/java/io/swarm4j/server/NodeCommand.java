@@ -1,5 +1,7 @@
 package io.swarm4j.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.engine.EngineApi;
@@ -7,16 +9,20 @@ import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.store.seal.LockedException;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -61,6 +67,7 @@ public class NodeCommand implements Callable<Integer> {
       Set.of(
           "--help",
           Settings.FILE_OPTION,
+          RestartCheck.OPTION,
           "--force-new-cluster",
           "--dry-run",
           "--backup",
@@ -224,7 +231,6 @@ public class NodeCommand implements Callable<Integer> {
           "Reads options from this file, in which a line such as `listen = 10.0.0.7:2377` sets the"
               + " option --listen. An environment variable such as SWARM_LISTEN overrides the file,"
               + " and a command-line option overrides both.")
-  @SuppressWarnings("unused") // Settings reads this option from the raw arguments.
   private @Nullable Path config;
 
   @Option(
@@ -233,6 +239,9 @@ public class NodeCommand implements Callable<Integer> {
       description = "Shows this help.")
   @SuppressWarnings("unused") // Picocli reads this field.
   private boolean help;
+
+  @Option(names = RestartCheck.OPTION, hidden = true)
+  private boolean checksRestart;
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -281,6 +290,16 @@ public class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (checksRestart) {
+      Properties running = new Properties();
+      running.load(new InputStreamReader(System.in, UTF_8));
+      checkRestart(running);
+      return 0;
+    }
+    if (programArguments != null) {
+      HangupSignal.handle(() -> out.println("the node ignores SIGHUP while it is starting"));
+      requirePortsDuringRestart();
+    }
     TemporaryFolder.sweep(runtime.engine(images));
     run(
         (node, signal) -> {
@@ -294,6 +313,56 @@ public class NodeCommand implements Callable<Integer> {
           runtime.keepLogsForNextStart();
         });
     return process == null ? 0 : process.exitStatus();
+  }
+
+  /**
+   * Checks that a node with these options could replace the process that has the given settings.
+   */
+  void checkRestart(Properties running) {
+    Launch.requireCompleteProgram();
+    monitor.check();
+    remote.check();
+    new RestartCheck(running, settings()).run(out);
+    SwarmNodeBuilder builder = builder(null);
+    recovery.applyTo(builder);
+    builder.validate();
+  }
+
+  /**
+   * Fails before the node registers, which would make the managers believe that it has returned.
+   */
+  private void requirePortsDuringRestart() {
+    if (new RestartDeadline(data).isSet()) {
+      List<String> problems = LocalPorts.problems(LocalPorts.endpoints(this::written), List.of());
+      if (!problems.isEmpty()) {
+        throw new UnavailableException(
+            "the node could not start; its containers keep running\n"
+                + String.join("\n", problems));
+      }
+    }
+  }
+
+  /** Returns the settings that matter to a restart. None of them is secret. */
+  Map<String, String> settings() {
+    Map<String, String> settings = new HashMap<>(runtime.settings(images));
+    settings.put("data", data.toString());
+    settings.put("drain", Long.toString(drainLimit.toSeconds()));
+    Stream.of(
+            "engine",
+            "api",
+            "monitor",
+            "listen",
+            "advertise",
+            "data-path-addr",
+            "members",
+            "members-dns")
+        .forEach(setting -> settings.put(setting, written(setting)));
+    return settings;
+  }
+
+  private String written(String setting) {
+    return String.join(
+        " ", Objects.requireNonNull(spec).findOption("--" + setting).originalStringValues());
   }
 
   /** Starts the node that the options describe, runs {@code work}, and then closes the node. */
@@ -326,6 +395,9 @@ public class NodeCommand implements Callable<Integer> {
         }
         throw failure;
       }
+      if (process != null) {
+        process.started(signal);
+      }
       work.accept(node, signal);
     }
   }
@@ -337,9 +409,12 @@ public class NodeCommand implements Callable<Integer> {
     ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
     boolean repeatable =
         Stream.of("--force-new-cluster", "--restore").noneMatch(parsed::hasMatchedOption);
+    String variable = System.getenv("SWARM_CONFIG");
+    Path file = config != null || variable == null ? config : Path.of(variable);
     return new NodeProcess(
         node,
-        new NodeProcess.Launch(programArguments, repeatable),
+        new Launch(programArguments, repeatable, settings(), file),
+        new RestartDeadline(data),
         runtime.engine(images) != null,
         out);
   }

@@ -4,13 +4,9 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.SwarmNode;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.UUID;
@@ -34,19 +30,16 @@ final class NodeProcess {
   /** The exit status that asks a supervisor to start the node again. It is {@code EX_TEMPFAIL}. */
   static final int RESTART_STATUS = 75;
 
-  /**
-   * How this process was started.
-   *
-   * @param arguments the arguments of the {@code swarm4j} program
-   * @param isRepeatable whether the arguments trigger no one-time action, such as a restore
-   */
-  record Launch(List<String> arguments, boolean isRepeatable) {}
+  /** The feature level of version 0.6.0, whose command names no level and has no check. */
+  private static final String LEVEL_WITHOUT_CHECK = "6";
 
   /** Tells this process from its successor, which in a container can have the same pid. */
   private final String id = UUID.randomUUID().toString();
 
   private final SwarmNode node;
   private final Launch launch;
+  private final String configAtStart;
+  private final RestartDeadline deadline;
   private final boolean hasContainers;
   private final PrintStream out;
   private final AtomicBoolean restarting = new AtomicBoolean();
@@ -56,9 +49,16 @@ final class NodeProcess {
    */
   private volatile @Nullable Process successor;
 
-  NodeProcess(SwarmNode node, Launch launch, boolean hasContainers, PrintStream out) {
+  NodeProcess(
+      SwarmNode node,
+      Launch launch,
+      RestartDeadline deadline,
+      boolean hasContainers,
+      PrintStream out) {
     this.node = node;
     this.launch = launch;
+    this.configAtStart = launch.readConfig();
+    this.deadline = deadline;
     this.hasContainers = hasContainers;
     this.out = out;
   }
@@ -74,6 +74,33 @@ final class NodeProcess {
               + " cannot be created: "
               + failure.getMessage());
       return () -> {};
+    }
+  }
+
+  /** Records that the node has started, and lets SIGHUP apply changed settings from now on. */
+  void started(ShutdownSignal signal) {
+    deadline.clear();
+    HangupSignal.handle(() -> reload(signal));
+  }
+
+  private void reload(ShutdownSignal signal) {
+    if (launch.readConfig().equals(configAtStart)) {
+      out.println("the node has received SIGHUP, and its configuration file is unchanged");
+    } else if (!hasContainers || Image.runsThisProcess()) {
+      out.println(
+          "the changed settings were not applied, because that would stop this node; run 'swarm4j restart'");
+    } else {
+      Properties request = new Properties();
+      request.putAll(
+          RestartCommand.request(Launch.ownLauncher(), RestartCommand.DEFAULT_WAIT, false, false));
+      handle(
+          request,
+          response -> {
+            if (response.containsKey("error")) {
+              out.println("the changed settings were not applied: " + response.get("error"));
+            }
+          },
+          signal);
     }
   }
 
@@ -94,6 +121,7 @@ final class NodeProcess {
       return;
     }
     try {
+      response.put("warnings", check(request));
       prepare(request);
     } catch (IOException | RuntimeException refused) {
       cancelSuccessor();
@@ -120,21 +148,56 @@ final class NodeProcess {
   private Map<String, String> status() {
     return new HashMap<>(
         Map.of(
-            "process", id,
-            "pid", Long.toString(ProcessHandle.current().pid()),
-            "version", new Version().getVersion()[0],
-            "containers", Boolean.toString(hasContainers),
-            "member", Boolean.toString(node.isMember() || node.isLocked()),
-            "troubles", String.join("; ", node.troubles())));
+            "process",
+            id,
+            "checks",
+            "true",
+            "drain",
+            launch.settings().getOrDefault("drain", "0"),
+            "pid",
+            Long.toString(ProcessHandle.current().pid()),
+            "version",
+            new Version().getVersion()[0],
+            "containers",
+            Boolean.toString(hasContainers),
+            "member",
+            Boolean.toString(node.isMember() || node.isLocked()),
+            "troubles",
+            String.join("; ", node.troubles())));
+  }
+
+  /** Checks that the next process could take over, and returns warnings for the operator. */
+  private String check(Properties request) throws IOException {
+    Map<String, String> facts = new HashMap<>(RestartCheck.describe(node));
+    facts.put("force", request.getProperty("force", ""));
+    facts.put("noStart", request.getProperty("noStart", ""));
+    String launcher = request.getProperty("launcher", "");
+    if (!Launch.canRun(launcher)) {
+      return "warning: nothing was checked, because the node's user cannot run the program '"
+          + launcher
+          + "'";
+    }
+    String level = request.getProperty("level", LEVEL_WITHOUT_CHECK);
+    if (Integer.parseInt(level) < Integer.parseInt(facts.getOrDefault("level", "0"))) {
+      throw new IOException(
+          launcher
+              + " supports feature level "
+              + level
+              + ", but the swarm's data has level "
+              + facts.get("level")
+              + "; install a newer version");
+    }
+    return level.equals(LEVEL_WITHOUT_CHECK) ? "" : launch.check(launcher, facts);
   }
 
   private void prepare(Properties request) throws IOException {
     Duration wait = Duration.parse(request.getProperty("wait", ""));
     if (!Boolean.parseBoolean(request.getProperty("noStart")) && !isSupervised()) {
-      successor = startSuccessor(request.getProperty("launcher", ""));
+      successor = launch.startSuccessor(request.getProperty("launcher", ""));
     }
     if (hasContainers && node.isMember()) {
       prepareNode(wait, Boolean.parseBoolean(request.getProperty("force")));
+      deadline.set(wait);
     }
   }
 
@@ -151,25 +214,6 @@ final class NodeProcess {
 
   private static boolean isSupervised() {
     return System.getenv("NOTIFY_SOCKET") != null || Image.runsThisProcess();
-  }
-
-  private Process startSuccessor(String launcher) throws IOException {
-    String remedy = "; add --no-start, and start the next process yourself";
-    if (launcher.isEmpty() || !Files.isExecutable(Path.of(launcher))) {
-      throw new IOException("the node's user cannot run the program '" + launcher + "'" + remedy);
-    }
-    if (!launch.isRepeatable()) {
-      throw new IOException(
-          "the node was started with an option for its recovery, which must not be repeated"
-              + remedy);
-    }
-    List<String> command =
-        new ArrayList<>(List.of("sh", "-c", "read -r _; exec \"$@\" < /dev/null", "sh", launcher));
-    command.addAll(launch.arguments());
-    return new ProcessBuilder(command)
-        .redirectOutput(Redirect.INHERIT)
-        .redirectError(Redirect.INHERIT)
-        .start();
   }
 
   private void cancelSuccessor() {
@@ -195,7 +239,7 @@ final class NodeProcess {
     }
     out.println("the node could not start; its containers keep running");
     try {
-      prepareNode(RestartCommand.DEFAULT_WAIT, true);
+      prepareNode(deadline.remaining(), true);
     } finally {
       halt(1);
     }

@@ -70,9 +70,7 @@ final class RecoveryOptions {
    * @return the running node, or null if the options request only a backup or a dry run
    */
   @Nullable SwarmNode start(SwarmNodeBuilder builder, PrintStream out) {
-    if (unlockKey != null) {
-      builder.unlockKey(SecretArgument.read(unlockKey, SecretArgument.UNLOCK_KEY, System.getenv()));
-    }
+    applyTo(builder);
     if (backup != null && dryRun) {
       out.println("nothing was changed; remove --dry-run to write the backup " + backup);
       return null;
@@ -114,5 +112,11 @@ final class RecoveryOptions {
       return dryRun ? null : builder.forceNewCluster(plan);
     }
     return builder.start();
+  }
+
+  void applyTo(SwarmNodeBuilder builder) {
+    if (unlockKey != null) {
+      builder.unlockKey(SecretArgument.read(unlockKey, SecretArgument.UNLOCK_KEY, System.getenv()));
+    }
   }
 }

@@ -1,17 +1,22 @@
 package io.swarm4j.server;
 
+import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Durations;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -28,11 +33,16 @@ import picocli.CommandLine.Spec;
     versionProvider = Version.class,
     description =
         "Replaces the process of the node on this machine while its containers keep running, and"
-            + " waits until the node is ready. Under systemd, the unit starts the new process."
+            + " waits until the node is ready. The node keeps running if this program rejects its"
+            + " settings. Under systemd, the unit starts the new process."
             + " Otherwise the node starts this program with its former arguments.")
 final class RestartCommand implements Callable<Integer> {
   static final Duration DEFAULT_WAIT = Duration.ofMinutes(3);
-  private static final long POLL_MILLIS = 100;
+  private static final long POLL_MILLIS = 250;
+  private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(15);
+
+  /** The time that a node has to stop its tasks, in addition to the wait. */
+  private static final Duration TIME_TO_STOP = Duration.ofMinutes(2);
 
   @Mixin private NodeSocket node = new NodeSocket();
 
@@ -47,7 +57,9 @@ final class RestartCommand implements Callable<Integer> {
 
   @Option(
       names = "--force",
-      description = "Restarts the node even if no leader confirms that it will wait.")
+      description =
+          "Restarts the node even if no leader confirms that it will wait, or if a new"
+              + " address or list of members may cut the node off.")
   private boolean force;
 
   @Option(
@@ -64,37 +76,93 @@ final class RestartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
-    Properties old = requestRestart();
+    // A process that hangs must not find a request to restart long after this command has failed.
+    Properties before = ask(Map.of("action", "status"), statusTimeout());
+    String pid = before.getProperty("pid", "");
+    SystemdUnit unit = SystemdUnit.of(pid);
+    if (!before.containsKey("checks")) {
+      checkConfigOf(pid);
+    }
+    String launcher = Objects.requireNonNullElse(System.getenv("SWARM4J_LAUNCHER"), "");
+    Properties old =
+        ask(
+            request(launcher, wait, force, noStart),
+            wait.plus(Launch.CHECK_TIMEOUT).plus(TIME_TO_STOP));
+    old.getProperty("warnings", "").lines().forEach(out::println);
     boolean hasContainers = Boolean.parseBoolean(old.getProperty("containers"));
     out.println(
         hasContainers
             ? "the node's process ends, and its containers keep running"
             : "the node's tasks are not containers, so they stop with its process");
     out.flush();
-    while (isSame(old, status()) || (!hasContainers && isRunning(old.getProperty("pid", "")))) {
-      Thread.sleep(POLL_MILLIS);
-    }
+    awaitEnd(old, hasContainers);
     if (noStart) {
       out.println("start the node within " + Durations.exact(wait));
       return 0;
     }
-    Properties next = awaitSuccessor(old, out);
+    Properties next = awaitSuccessor(old, unit, out);
     out.println("the node is ready, and runs " + next.getProperty("version"));
     return 0;
   }
 
-  private Properties requestRestart() {
+  static Map<String, String> request(
+      String launcher, Duration wait, boolean force, boolean noStart) {
+    return Map.of(
+        "action", "restart",
+        "wait", wait.toString(),
+        "force", Boolean.toString(force),
+        "noStart", Boolean.toString(noStart),
+        "launcher", launcher,
+        "level", Integer.toString(FeatureLevel.LATEST));
+  }
+
+  /**
+   * Parses the configuration file of a node of version 0.6.0, which runs no {@link RestartCheck}.
+   */
+  private static void checkConfigOf(String pid) {
+    List<String> arguments =
+        ProcessHandle.of(Long.parseLong(pid))
+            .flatMap(process -> process.info().arguments())
+            .map(List::of)
+            .orElse(List.of());
+    int file = arguments.indexOf(Settings.FILE_OPTION) + 1;
+    if (file > 0 && file < arguments.size() && arguments.get(file).startsWith("/")) {
+      NodeCommand.line(JvmImages.NONE, Map.of())
+          .parseArgs(Settings.FILE_OPTION, arguments.get(file));
+    }
+  }
+
+  private Duration statusTimeout() {
+    return wait.compareTo(STATUS_TIMEOUT) < 0 ? wait : STATUS_TIMEOUT;
+  }
+
+  private void awaitEnd(Properties old, boolean hasContainers) throws InterruptedException {
+    String pid = old.getProperty("pid", "");
+    Duration limit =
+        hasContainers
+            ? wait
+            : wait.plus(TIME_TO_STOP).plusSeconds(Long.parseLong(old.getProperty("drain", "0")));
+    long end = System.nanoTime() + limit.toNanos();
+    while (isSame(old, status(old)) || (!hasContainers && isRunning(pid))) {
+      if (System.nanoTime() - end > 0) {
+        throw new UnavailableException(
+            "the node's process "
+                + pid
+                + " has not ended within "
+                + Durations.exact(limit)
+                + "; see the node's log, and kill the process if it hangs");
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private Properties ask(Map<String, String> request, Duration timeout) {
     Properties response;
     try {
-      response =
-          RestartSocket.ask(
-              node.path(),
-              Map.of(
-                  "action", "restart",
-                  "wait", wait.toString(),
-                  "force", Boolean.toString(force),
-                  "noStart", Boolean.toString(noStart),
-                  "launcher", Objects.requireNonNullElse(System.getenv("SWARM4J_LAUNCHER"), "")));
+      response = RestartSocket.ask(node.path(), request, timeout);
+    } catch (SocketTimeoutException silent) {
+      throw new UnavailableException(
+          silent.getMessage() + "; see the node's log, and kill the process if it hangs", silent);
     } catch (IOException unreached) {
       NodeSocket.ask(node.path(), "GET", "/_ping"); // Throws the usual error if no node runs.
       throw new UnavailableException(
@@ -113,10 +181,15 @@ final class RestartCommand implements Callable<Integer> {
     return response;
   }
 
-  /** Returns the status of the process that serves the socket, which is empty if none does. */
-  private Properties status() {
+  /**
+   * Returns the status of the process that serves the socket, which is empty if none does. A
+   * process that does not respond may still be the old one.
+   */
+  private Properties status(Properties old) {
     try {
-      return RestartSocket.ask(node.path(), Map.of("action", "status"));
+      return RestartSocket.ask(node.path(), Map.of("action", "status"), statusTimeout());
+    } catch (SocketTimeoutException silent) {
+      return old;
     } catch (IOException absent) {
       return new Properties();
     }
@@ -126,13 +199,14 @@ final class RestartCommand implements Callable<Integer> {
     return Objects.equals(one.getProperty("process"), other.getProperty("process"));
   }
 
-  private Properties awaitSuccessor(Properties old, PrintWriter out) throws InterruptedException {
+  private Properties awaitSuccessor(Properties old, @Nullable SystemdUnit unit, PrintWriter out)
+      throws InterruptedException {
     long end = System.nanoTime() + wait.toNanos();
     String successor = old.getProperty("successor", "");
     boolean wasMember = Boolean.parseBoolean(old.getProperty("member"));
     boolean announced = false;
     while (true) {
-      Properties now = status();
+      Properties now = status(old);
       boolean answers = !now.isEmpty() && !isSame(old, now);
       String troubles = now.getProperty("troubles", "");
       if (answers && (troubles.isEmpty() || !wasMember)) {
@@ -144,6 +218,9 @@ final class RestartCommand implements Callable<Integer> {
       }
       if (!answers && !successor.isEmpty() && !isRunning(successor)) {
         throw failure(old, "the new process has ended during its start", false);
+      } else if (!answers && unit != null && unit.hasFailedToStart()) {
+        throw failure(
+            old, "the new process of " + unit.name() + " has ended during its start", false);
       } else if (System.nanoTime() - end > 0) {
         String within = " within " + Durations.exact(wait);
         throw answers

@@ -2,20 +2,28 @@ package io.swarm4j.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.model.internal.Durations;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -35,6 +43,7 @@ import org.slf4j.LoggerFactory;
 final class RestartSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RestartSocket.class);
   private static final int MAX_BYTES = 1 << 16;
+  private static final Duration ACCEPT_RETRY = Duration.ofMillis(200);
 
   private final Path path;
   private final ServerSocketChannel server;
@@ -80,11 +89,21 @@ final class RestartSocket implements AutoCloseable {
 
   /**
    * Sends a request to the node that serves the Engine API at a socket, and returns its response.
+   *
+   * @throws SocketTimeoutException if the node does not respond in time
    */
-  static Properties ask(Path engine, Map<String, String> request) throws IOException {
-    try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(beside(engine)))) {
+  static Properties ask(Path engine, Map<String, String> request, Duration timeout)
+      throws IOException {
+    try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      // A channel has no timeout of its own, but closing it ends any call that blocks.
+      CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+          .execute(() -> Closeables.quietly(channel));
+      channel.connect(UnixDomainSocketAddress.of(beside(engine)));
       write(channel, request);
       return read(channel);
+    } catch (ClosedChannelException late) {
+      throw new SocketTimeoutException(
+          "the node's process has not responded for " + Durations.exact(timeout));
     }
   }
 
@@ -95,13 +114,15 @@ final class RestartSocket implements AutoCloseable {
   }
 
   private void accept() {
-    try {
-      while (true) {
+    while (server.isOpen()) {
+      try {
         SocketChannel client = server.accept();
         start(() -> answer(client));
+      } catch (IOException failure) {
+        // A failure such as too many open files passes, and the operator then needs this socket.
+        LOG.debug("the socket {} could not accept a request", path, failure);
+        LockSupport.parkNanos(ACCEPT_RETRY.toNanos());
       }
-    } catch (IOException closed) {
-      LOG.debug("the socket {} accepts no more requests", path, closed);
     }
   }
 

@@ -15,6 +15,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -119,6 +120,17 @@ final class RuntimeOptions {
     if (runtime == null && dataPlane == DataPlaneKind.USER_SPACE) {
       runtime = RuntimeKind.IN_JVM;
     }
+  }
+
+  /** Returns the settings that {@link RestartCheck} compares. */
+  Map<String, String> settings(JvmImages images) {
+    return Map.of(
+        "runtime",
+        kind(images).toString(),
+        "docker-host",
+        dockerHost,
+        "data-plane",
+        dataPlane.toString());
   }
 
   private RuntimeKind kind(JvmImages images) {

@@ -20,6 +20,7 @@ import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.network.NodeNetworks;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.NetworkLookup;
@@ -75,6 +76,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -600,12 +602,30 @@ public final class MemberNode implements AutoCloseable {
         found.add("no manager leads the swarm, as far as this manager knows");
         found.addAll(part.misplacedPeers());
         found.addAll(part.rivals().conflicts());
+        newAddressAdvice(part).ifPresent(found::add);
       }
     }
     if (!agent.hasSession()) {
       found.add("this node has no session with the leader");
     }
     return found;
+  }
+
+  /** Returns advice for a manager that has moved since a leader last recorded its address. */
+  private Optional<String> newAddressAdvice(ManagerPart part) {
+    String now = part.address().toString();
+    return Optional.ofNullable(part.view().node(identity().node()))
+        .map(Node::manager)
+        .map(Node.ManagerStatus::address)
+        .filter(known -> !known.isEmpty() && !known.equals(now) && !part.isOnlyManager())
+        .map(
+            known ->
+                "the address of this manager has changed from "
+                    + known
+                    + " to "
+                    + now
+                    + "; if all managers have new addresses, give the other nodes this address in their"
+                    + " setting 'join', and restart them with 'swarm4j restart --force'");
   }
 
   private List<String> addressTroubles() {

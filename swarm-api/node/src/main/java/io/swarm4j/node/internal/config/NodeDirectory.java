@@ -76,7 +76,7 @@ public final class NodeDirectory implements AutoCloseable {
   private static final byte[] KEY_CONTEXT = {'N'};
 
   private final Path path;
-  private final DirectoryLock lock;
+  private final @Nullable DirectoryLock lock;
 
   /**
    * The unlock keys with which the node's private key is encrypted. The list is empty if autolock
@@ -84,7 +84,7 @@ public final class NodeDirectory implements AutoCloseable {
    */
   private List<UnlockKey> unlockKeys = List.of();
 
-  private NodeDirectory(Path path, DirectoryLock lock) {
+  private NodeDirectory(Path path, @Nullable DirectoryLock lock) {
     this.path = path;
     this.lock = lock;
   }
@@ -364,6 +364,15 @@ public final class NodeDirectory implements AutoCloseable {
     replace(PLACES, places.text());
   }
 
+  /** Opens a directory that another process may be using. The caller must only read it. */
+  public static NodeDirectory inspect(Path path, @Nullable UnlockKey key) {
+    NodeDirectory opened = new NodeDirectory(path, null);
+    if (key != null && opened.isLocked()) {
+      opened.unlock(key);
+    }
+    return opened;
+  }
+
   private static List<String> list(String text) {
     return Stream.of(text.split(",")).filter(each -> !each.isBlank()).toList();
   }
@@ -612,7 +621,9 @@ public final class NodeDirectory implements AutoCloseable {
   @Override
   public void close() {
     try {
-      lock.close();
+      if (lock != null) {
+        lock.close();
+      }
     } catch (IOException failed) {
       throw new StorageException("cannot release the lock on the data directory " + path, failed);
     }

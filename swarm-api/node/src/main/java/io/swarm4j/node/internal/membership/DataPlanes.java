@@ -91,7 +91,8 @@ public final class DataPlanes {
       throw new ConflictException(
           "this swarm uses the user-space data plane, which was chosen when its first manager"
               + " started; start this node with the user-space data plane, too (--data-plane"
-              + " user-space)");
+              + " user-space). The kernel data plane needs a new swarm, which you start with an empty"
+              + " data directory");
     }
   }
 }
