@@ -649,7 +649,8 @@ final class Rollout {
    */
   private void moved(Transaction tx, Replacement replacement, Task task) {
     byNewTask.remove(task.id());
-    if (!isMonitored(replacement)) {
+    // While a node restarts, the old task can outlast the monitor period of its successor.
+    if (!isMonitored(replacement) && Takeovers.predecessors(tx, task).isEmpty()) {
       return;
     }
     Service present = tx.service(service);

@@ -148,6 +148,10 @@ public final class Updater implements Reconciler {
       }
     }
     for (Rollout rollout : List.copyOf(rollouts.values())) {
+      Service service = absences ? tx.service(rollout.service()) : null;
+      if (service != null && !retireOld(tx, service)) {
+        changedServices.add(service.id());
+      }
       if (room || absences || (arrivals && rollout.seeksNeighbors())) {
         rollout.recheck();
       }
