@@ -75,6 +75,7 @@ public final class Main implements Runnable {
     commands.put("certificate", () -> new CommandLine(new CertificateCommand()));
     commands.put("backup", () -> new CommandLine(new BackupCommand()));
     commands.put("restart", () -> new CommandLine(new RestartCommand()));
+    commands.put("clean-up", () -> new CommandLine(new CleanUpCommand()));
     commands.put("finish-upgrade", () -> new CommandLine(new FinishUpgradeCommand()));
     return commands;
   }

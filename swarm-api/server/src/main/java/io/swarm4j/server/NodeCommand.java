@@ -382,6 +382,9 @@ public class NodeCommand implements Callable<Integer> {
         Closeables endpoints = new Closeables()) {
       signal.interruptBy(node::close);
       process = process(node);
+      if (process != null) {
+        CleanUpCommand.record(data, runtime.settings(images), node);
+      }
       boolean resumed = node.isMember();
       try {
         enter(node);

@@ -182,7 +182,7 @@ final class RuntimeOptions {
     }
   }
 
-  private static void endTasks(Runtime runtime) {
+  static void endTasks(Runtime runtime) {
     try (runtime) {
       runtime.recover().toCompletableFuture().get(1, TimeUnit.MINUTES);
     } catch (ExecutionException | TimeoutException failure) {
@@ -222,7 +222,7 @@ final class RuntimeOptions {
         : containers.removeImages(imageMaxAge, imageDiskLimit);
   }
 
-  private static String owner(Path data) {
+  static String owner(Path data) {
     return "node:" + data.toAbsolutePath().normalize();
   }
 
