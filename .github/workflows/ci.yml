@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [fast, full, integration, samples, kubernetes, windows]
+        part: [fast, full, integration, systemd, samples, kubernetes, windows]
     runs-on: ubuntu-latest
     timeout-minutes: 75
     # The check installs Debian packages, and runs Docker Engines in network namespaces.
