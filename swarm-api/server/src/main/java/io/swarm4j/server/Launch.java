@@ -58,7 +58,7 @@ record Launch(
       Manifest manifest = index.getManifest();
       for (String library : manifest.getMainAttributes().getValue("Class-Path").split(" ", -1)) {
         jar = Path.of(ownJar().toUri().resolve(library));
-        if (!Files.isDirectory(jar)) {
+        if (library.endsWith(".jar")) {
           new JarFile(jar.toFile()).close();
         }
       }
