@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +88,8 @@ public final class ControlLoop implements AutoCloseable {
 
   /** The number of changes of the current turn that have been queued for the reconcilers. */
   private int distributed;
+
+  private @Nullable StoreTransaction current;
 
   /**
    * Creates the control loop. It runs once {@code store} is open and this manager is the leader.
@@ -188,6 +191,7 @@ public final class ControlLoop implements AutoCloseable {
     again = false;
     steps.check();
     StoreTransaction tx = store.begin();
+    current = tx;
     distributed = 0;
     List<Outcome> taken = new ArrayList<>();
     try {
@@ -199,6 +203,8 @@ public final class ControlLoop implements AutoCloseable {
     } catch (RuntimeException | Error fault) {
       abandon(taken, fault);
       return;
+    } finally {
+      current = null;
     }
     commit(tx, taken);
     if (leading && hasWork()) {
@@ -550,11 +556,11 @@ public final class ControlLoop implements AutoCloseable {
     }
 
     @Override
-    public Function<Transaction, List<Change>> register(Placements scheduler) {
+    public Supplier<List<Change>> register(Placements scheduler) {
       placements = scheduler;
       Stage stage = Objects.requireNonNull(beginning);
-      return tx -> {
-        distribute((StoreTransaction) tx);
+      return () -> {
+        distribute(Objects.requireNonNull(current));
         if (!stage.isBehind()) {
           return List.of();
         }

@@ -13,8 +13,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class Scheduler implements Reconciler {
   private final PlacementOptions options;
   private @Nullable SchedulingTurns turns;
-  private Function<Transaction, List<Change>> unread = tx -> List.of();
+  private Supplier<List<Change>> unread = List::of;
 
   /** The changes that the model has received since the last call of {@link #reconcile}. */
   private List<Change> readEarly = new ArrayList<>();
@@ -64,7 +64,7 @@ public final class Scheduler implements Reconciler {
   }
 
   private ClusterModel currentModel(Transaction tx) {
-    List<Change> changes = unread.apply(tx);
+    List<Change> changes = unread.get();
     readEarly.addAll(changes);
     return Objects.requireNonNull(turns).update(changes, tx);
   }

@@ -8,7 +8,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.util.List;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +56,7 @@ public interface Placements {
      * @return a function that takes the changes that the scheduler has not received yet, so that
      *     the scheduler can answer for the current state between two calls of {@code reconcile}
      */
-    Function<Transaction, List<Change>> register(Placements scheduler);
+    Supplier<List<Change>> register(Placements scheduler);
 
     /** Returns the registered scheduler, or null if there is none. */
     @Nullable Placements registered();
