@@ -8,6 +8,7 @@ import io.swarm4j.docker.KernelDocker;
 import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.time.Loop;
@@ -19,6 +20,7 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
@@ -112,6 +114,7 @@ final class CleanUpCommand implements Callable<Integer> {
               ? KernelDocker.on(engine, Ip.parse("127.0.0.1"))
                   .create(NodeOptions.worker(last.getProperty("name", "")), time, loop)
               : DockerRuntime.builder(time, owner).engine(engine).build();
+      Optional.ofNullable(last.getProperty("node")).map(NodeId::parse).ifPresent(runtime::identify);
       RuntimeOptions.endTasks(runtime);
     }
     SwarmSocket.of(engine, owner).ifPresent(SwarmSocket::close);
