@@ -4,6 +4,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 3 * * 0'
 
 permissions:
   contents: read
@@ -16,7 +18,9 @@ jobs:
       matrix:
         part: [fast, full, integration, systemd, samples, kubernetes, windows]
     runs-on: ubuntu-latest
-    timeout-minutes: 75
+    timeout-minutes: 150
+    env:
+      SWARM4J_WEEKLY: ${{ github.event_name == 'schedule' }}
     # The check installs Debian packages, and runs Docker Engines in network namespaces.
     container:
       image: debian:12
@@ -25,7 +29,7 @@ jobs:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git iproute2 openjdk-17-jdk-headless procps unzip
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - if: matrix.part == 'samples' || matrix.part == 'kubernetes' || matrix.part == 'windows' # These install from conda-forge.
+      - if: matrix.part != 'fast' && matrix.part != 'full' && matrix.part != 'systemd' # The other parts install from conda-forge.
         uses: mamba-org/setup-micromamba@v2
       - run: bash .ci/run ${{ matrix.part }}
 

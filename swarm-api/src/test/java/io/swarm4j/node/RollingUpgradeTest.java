@@ -2,6 +2,7 @@ package io.swarm4j.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.testing.Repetitions;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -204,11 +205,13 @@ class RollingUpgradeTest {
   }
 
   /**
-   * Returns the releases to upgrade from. The default is the newest and the oldest release, so that
-   * the test does not take longer with each release.
+   * Returns the releases to upgrade from. The default is the newest release, and weekly also the
+   * oldest, so that the test does not take longer with each release.
    */
   static List<String> releases() {
-    return List.of(System.getProperty("swarm4j.upgrade.from", "0.6.0,0.1.0").split(","));
+    return List.of(
+        System.getProperty("swarm4j.upgrade.from", Repetitions.of("0.6.0", "0.6.0,0.1.0"))
+            .split(","));
   }
 
   @ParameterizedTest

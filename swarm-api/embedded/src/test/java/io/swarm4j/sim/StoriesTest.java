@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.testing.Feature;
+import io.swarm4j.testing.Repetitions;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs every scenario with some seeds. {@code examples/run simulate} runs more of them. */
 class StoriesTest {
   private static final int FAST_SEEDS = 2;
-  private static final int SEEDS = 20;
+  private static final int SEEDS = Repetitions.of(6, 20);
 
   static Stream<Arguments> scenarios() {
     return Scenarios.all().stream().map(scenario -> Arguments.of(scenario.name(), scenario));
@@ -127,7 +128,7 @@ class StoriesTest {
   void theSameSeedGivesTheSameTraceByteForByteAndAnotherSeedAnother() {
     Simulation simulation = new Simulation(new SimulatedEngine(), shortStory());
     String last = "";
-    for (long seed = 1; seed <= 100; seed++) {
+    for (long seed = 1; seed <= Repetitions.of(20, 100); seed++) {
       String first = simulation.run(seed).hash();
       assertThat(simulation.run(seed).hash()).as("seed %d", seed).isEqualTo(first);
       assertThat(first).isNotEqualTo(last);

@@ -1,6 +1,7 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.internal.SimulatedEngine;
+import io.swarm4j.testing.Repetitions;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +13,7 @@ final class TraceHashes {
   /** The prefix that distinguishes a hash from log output. */
   static final String MARK = "hash ";
 
-  private static final int SEEDS = 3;
+  private static final int SEEDS = Repetitions.of(1, 3);
 
   private TraceHashes() {}
 

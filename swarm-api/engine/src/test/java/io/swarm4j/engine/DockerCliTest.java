@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.Feature;
+import io.swarm4j.testing.Repetitions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,8 @@ class DockerCliTest {
   private ApiFixture fixture;
 
   static List<Path> clis() {
-    return DockerCli.installed().isEmpty() ? List.of(Path.of("docker")) : DockerCli.installed();
+    List<Path> all = DockerCli.installed();
+    return all.isEmpty() ? List.of(Path.of("docker")) : Repetitions.of(all.subList(0, 1), all);
   }
 
   @BeforeEach

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.testing.Repetitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Kills members at each step of an operation, and checks that they continue from what is on their
  * disks. By default, a few evenly spaced {@link CrashImages} of each operation are started. {@code
- * -Dswarm4j.crash.images=1000} starts all of them.
+ * -Dswarm4j.crash.images=1000} starts all of them, as the weekly workflow does.
  */
 @Tag("slow")
 @Timeout(3600)
 class CrashAtEveryStepTest {
-  private static final int IMAGES = Integer.getInteger("swarm4j.crash.images", 4);
+  private static final int IMAGES =
+      Integer.getInteger("swarm4j.crash.images", Repetitions.of(2, 1000));
 
   @TempDir private Path root;
   private final List<String> addresses = TestCluster.freeAddresses(3);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.examples.compare.Snapshot.Field;
 import io.swarm4j.testing.DockerHosts;
+import io.swarm4j.testing.Repetitions;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +14,7 @@ import picocli.CommandLine;
 
 /** Runs a short version of {@code examples/run compare}. */
 class CompareTest {
+  private static final String SEQUENCES = Repetitions.of("2", "6");
 
   @Test
   @Tag("integration")
@@ -25,9 +27,10 @@ class CompareTest {
         new CommandLine(new CompareCommand())
             .setOut(new PrintWriter(report))
             .setErr(new PrintWriter(report))
-            .execute("--sequences", "6");
+            .execute("--sequences", SEQUENCES);
 
-    assertThat(report.toString().strip()).isEqualTo("6 sequences: no undeclared difference");
+    assertThat(report.toString().strip())
+        .isEqualTo(SEQUENCES + " sequences: no undeclared difference");
     assertThat(exit).isZero();
   }
 
