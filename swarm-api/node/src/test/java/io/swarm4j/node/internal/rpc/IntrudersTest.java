@@ -465,7 +465,7 @@ class IntrudersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"7,9", "1,1", "1,2"})
+  @CsvSource({"98,99", "1,1", "1,2"})
   void versionsWithoutOverlapAreNamed(int oldest, int newest) {
     Versions spoken = new Versions(oldest, newest);
     SwarmNode worker = nodes.worker(manager, "w1");
