@@ -2,7 +2,6 @@ package io.swarm4j.sim.internal;
 
 import io.swarm4j.sim.internal.Operation.Result;
 import io.swarm4j.sim.internal.Operation.Status;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -10,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
 /**
  * Checks whether the history of calls on one register is linearizable. That is the case if some
@@ -23,7 +24,13 @@ import java.util.Optional;
  * <p>A call takes effect as late as possible, namely when it or another call returns. A call with
  * an unknown outcome never returns, and may take effect once at any of these moments. A
  * configuration is dropped if another one is the same except that it needs only a subset of its
- * unknown calls.
+ * unknown calls. Unknown calls with the same effect are interchangeable once they have begun, so
+ * they take effect in the order in which they began. Otherwise the search would try every subset of
+ * them.
+ *
+ * <p>One valid order proves linearizability, so the search first keeps only a few configurations
+ * for each position. If it finds no order, it is repeated with a higher limit. A violation is
+ * reported only by a search that has left out no configuration.
  */
 final class Linearizability {
   private static final int CALLS_SHOWN = 12;
@@ -73,8 +80,33 @@ final class Linearizability {
 
   private final List<Call> calls;
 
-  private Linearizability(List<Call> calls) {
+  /** For each call, the index of the previous unknown call that can replace it, or -1. */
+  private final int[] previousEquivalent;
+
+  private final int limitPerPosition;
+  private boolean exhaustive = true;
+
+  private Linearizability(List<Call> calls, int limitPerPosition) {
+    this.limitPerPosition = limitPerPosition;
     this.calls = calls.stream().sorted(Comparator.comparingLong(Call::began)).toList();
+    previousEquivalent = new int[calls.size()];
+    Map<Operation, Integer> latest = new HashMap<>();
+    for (int i = 0; i < previousEquivalent.length; i++) {
+      Call call = this.calls.get(i);
+      Integer previous = call.isUnknown() ? latest.put(effect(call.operation()), i) : null;
+      previousEquivalent[i] = previous == null ? -1 : previous;
+    }
+  }
+
+  /** Returns the operation without the arguments that its type ignores. */
+  private static Operation effect(Operation call) {
+    return switch (call.type()) {
+      case READ, INCREMENT, REMOVE ->
+          new Operation(call.kind(), call.name(), call.type(), 0, Result.UNKNOWN);
+      case PUT, CREATE, SET ->
+          new Operation(call.kind(), call.name(), call.type(), call.value(), Result.UNKNOWN);
+      case COMPARE_AND_SET -> call;
+    };
   }
 
   /**
@@ -82,7 +114,13 @@ final class Linearizability {
    * surrounding calls. Returns an empty result if the history is linearizable.
    */
   static Optional<String> violation(List<Call> calls) {
-    return new Linearizability(calls).check();
+    for (int limit = 1; ; limit *= 8) {
+      Linearizability search = new Linearizability(calls, limit);
+      Optional<String> violation = search.check();
+      if (violation.isEmpty() || search.exhaustive) {
+        return violation;
+      }
+    }
   }
 
   private Optional<String> check() {
@@ -113,7 +151,9 @@ final class Linearizability {
   private List<Configuration> afterReturn(int returning, List<Configuration> before, BitSet open) {
     Frontier visited = new Frontier();
     Frontier after = new Frontier();
-    ArrayDeque<Configuration> work = new ArrayDeque<>(before);
+    Queue<Configuration> work =
+        new PriorityQueue<>(Comparator.comparingInt(candidate -> candidate.used().cardinality()));
+    work.addAll(before);
     for (Configuration from = work.poll(); from != null; from = work.poll()) {
       Position at = from.position();
       if (at.early().get(returning)) {
@@ -131,7 +171,10 @@ final class Linearizability {
   private Optional<Configuration> step(Configuration from, int index) {
     Position at = from.position();
     Call call = calls.get(index);
-    if (at.early().get(index) || from.used().get(index)) {
+    int previous = previousEquivalent[index];
+    if (at.early().get(index)
+        || from.used().get(index)
+        || (previous >= 0 && !from.used().get(previous))) {
       return Optional.empty();
     }
     return Optional.ofNullable(at.state().after(call.operation(), call.result()))
@@ -165,12 +208,12 @@ final class Linearizability {
    * only in these calls, and the calls of one are a subset of those of the other, only the
    * candidate with the subset is kept.
    */
-  private static final class Frontier {
+  private final class Frontier {
     private final Map<Position, List<BitSet>> used = new HashMap<>();
 
     /**
-     * Adds a candidate to the linearizability search unless it is redundant, and returns whether it
-     * was added.
+     * Adds a candidate to the linearizability search unless it is redundant or exceeds the limit,
+     * and returns whether it was added.
      *
      * <p>Each candidate assumes that certain calls with an unknown outcome have taken effect. A
      * candidate is redundant if another one reaches the same {@link Position} by assuming only a
@@ -182,6 +225,10 @@ final class Linearizability {
         return false;
       }
       known.removeIf(other -> contains(other, fresh.used()));
+      if (known.size() >= limitPerPosition) {
+        exhaustive = false;
+        return false;
+      }
       return known.add(fresh.used());
     }
 

@@ -66,6 +66,20 @@ class LinearizabilityTest {
   }
 
   @Test
+  void manyEqualCallsWithAnUnknownOutcomeTakeEffectOnceEach() {
+    int increments = 60;
+    call(1, 2, Type.PUT, 0, Result.DONE);
+    for (int i = 1; i <= increments; i++) {
+      call(2 + i, 0, Type.INCREMENT, i % Operation.VALUES, Result.UNKNOWN);
+      read(100 + 2L * i, 101 + 2L * i, i % Operation.VALUES);
+    }
+    assertThat(isLinearizable()).isTrue();
+
+    read(300, 301, (increments + 1) % Operation.VALUES);
+    assertThat(isLinearizable()).isFalse();
+  }
+
+  @Test
   void twoValuesWithOneVersionAreAViolation() {
     call(1, 3, Type.PUT, 1, Result.of(1, 8));
     call(2, 4, Type.PUT, 2, Result.of(2, 8));
