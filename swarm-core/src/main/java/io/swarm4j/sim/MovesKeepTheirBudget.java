@@ -64,7 +64,8 @@ final class MovesKeepTheirBudget implements Invariant {
           && !after.isDesiredAlive()
           && !(after.status().reason() instanceof Reason.NodeLost)
           && !Preemption.hasMadeRoom(after)
-          && !after.state().isTerminal()) {
+          && !after.state().isTerminal()
+          && !isServedByOlderTask(commit.after(), after)) {
         for (Task successor : commit.after().tasksIn(after.serviceId(), after.slot())) {
           Takeover takeover = successor.takeover();
           if (takeover != null && moves(takeover, after, successor)) {
@@ -73,6 +74,19 @@ final class MovesKeepTheirBudget implements Invariant {
         }
       }
     }
+  }
+
+  /**
+   * Checks whether a start-first update has yet to stop the task's predecessor. Stopping the newer
+   * task then costs no availability, and the predecessor's own stop is checked later.
+   */
+  private static boolean isServedByOlderTask(State state, Task task) {
+    return state.tasksIn(task.serviceId(), task.slot()).stream()
+        .anyMatch(
+            other ->
+                other.generation() < task.generation()
+                    && other.isDesiredAlive()
+                    && other.status().isReady());
   }
 
   private void noteDeadline(Commit commit, Change change) {

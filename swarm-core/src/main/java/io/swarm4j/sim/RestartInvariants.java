@@ -42,6 +42,9 @@ final class RestartInvariants {
   /** The tasks whose node was down, so that their disconnect policy allows a second task. */
   private final Set<TaskId> lost = new HashSet<>();
 
+  /** The tasks that were stopped before they took over. Their predecessors still have the data. */
+  private final Set<TaskId> withdrawn = new HashSet<>();
+
   private record Writer(String machine, Task task, boolean startsFirst) {}
 
   private RestartInvariants(SimulatedCluster cluster) {
@@ -94,6 +97,9 @@ final class RestartInvariants {
         commit.before().tasksOn(node.id()).forEach(task -> lost.add(task.id()));
       } else if (change.after() instanceof Task task) {
         Task before = (Task) change.before();
+        if (!task.isDesiredAlive() && hasRunningPredecessor(commit.after(), task)) {
+          withdrawn.add(task.id());
+        }
         if (task.state() == TaskState.ASSIGNED
             && (before == null || before.state().isBefore(TaskState.ASSIGNED))) {
           checkAssignment(commit, task);
@@ -107,8 +113,20 @@ final class RestartInvariants {
     }
   }
 
+  private static boolean hasRunningPredecessor(View view, Task task) {
+    return view.tasksIn(task.serviceId(), task.slot()).stream()
+        .anyMatch(
+            other ->
+                other.generation() < task.generation()
+                    && other.isDesiredAlive()
+                    && other.state() == TaskState.RUNNING);
+  }
+
   private void checkAssignment(Commit commit, Task task) {
-    List<Writer> earlier = writersOf(commit.after().specOf(task), task);
+    List<Writer> earlier =
+        writersOf(commit.after().specOf(task), task).stream()
+            .filter(writer -> !withdrawn.contains(writer.task().id()))
+            .toList();
     if (earlier.isEmpty()) {
       return;
     }

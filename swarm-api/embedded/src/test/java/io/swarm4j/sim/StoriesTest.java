@@ -50,6 +50,8 @@ class StoriesTest {
   @ParameterizedTest(name = "{0}, seed {1}: {2}")
   @CsvSource({
     "restarts, 137, an update forgot a slot whose new task was drained during a restart",
+    "restarts, 961, the check of moves overlooked an old task that still served the slot",
+    "restarts, 1291, the check of volumes took the node of a withdrawn move for the home",
     "releases, 171, a successor of an earlier roll-out stayed beside the stable task",
     "releases, 47, a move during a hold followed the update order of the stable spec",
     "update-node-loss, 1, a start-first update and a lost node filled a slot twice",
