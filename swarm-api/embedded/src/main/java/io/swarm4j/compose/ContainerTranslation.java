@@ -110,9 +110,8 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
   private boolean read(String key, Value value, Map<String, @Nullable Object> settings) {
     String text = reading.interpolateQuietly(value.node());
     if (key.equals("pull_policy") && !text.isEmpty() && !text.matches(PULL_POLICIES)) {
-      value.drop(
-          Code.UNSUPPORTED,
-          text,
+      // This is a warning in strict mode too, because released programs run with such files.
+      value.warn(
           "the pull policy '"
               + Value.shorten(text)
               + "' is unknown; write always, never, missing or build");

@@ -105,12 +105,14 @@ class ContainerTranslationTest {
   }
 
   @Test
-  void aMisspeltPullPolicyIsAWarningOrInStrictModeAnError() throws IOException {
+  void aMisspeltPullPolicyIsAWarningEvenInStrictMode() throws IOException {
     Path file = write("compose.yml", "services: {db: {image: db, pull_policy: allways}}");
     ComposeOptions strict = ComposeOptions.builder("shop").containers(true).strict(true).build();
 
     assertThat(read(file).warnings()).hasSize(1);
-    assertThatThrownBy(() -> ComposeFile.read(file, strict))
-        .hasMessageContainingAll("services.db.pull_policy", "write always");
+    assertThat(ComposeFile.read(file, strict).warnings())
+        .singleElement()
+        .asString()
+        .contains("services.db.pull_policy", "write always");
   }
 }
