@@ -63,7 +63,7 @@ final class SessionImages {
       return chosen;
     }
     String mirror = EngineDiscovery.ofProcess().mirrorPrefix();
-    return Stream.of(mirror + DEFAULT_HELPER, mirror + FORMER_HELPER)
+    return Stream.of(mirror + DEFAULT_HELPER, mirror + FORMER_HELPER, FORMER_HELPER)
         .filter(name -> tools.images().find(name).isPresent())
         .findFirst()
         .orElse(mirror + DEFAULT_HELPER);
