@@ -67,6 +67,12 @@ public record EngineOptions(
       Map<String, String> labels,
       boolean noCache,
       boolean pull) {
+    /** Returns a description without the arguments, which can hold secrets. */
+    @Override
+    public String toString() {
+      return "Build[" + dockerfile + "]";
+    }
+
     private static Build of(EngineLabels build) {
       return new Build(
           build.get("context"),

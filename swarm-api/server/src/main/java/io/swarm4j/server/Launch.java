@@ -39,6 +39,12 @@ record Launch(
   private static final Set<String> NOT_FOR_CHECKS =
       Set.of("NOTIFY_SOCKET", "JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS", "_JAVA_OPTIONS");
 
+  /** Returns a description without the arguments, which can hold secrets. */
+  @Override
+  public String toString() {
+    return "Launch" + settings;
+  }
+
   /** Returns the script that has started this program. */
   static String ownLauncher() {
     return ownJar().resolveSibling("../bin/swarm4j").normalize().toString();
