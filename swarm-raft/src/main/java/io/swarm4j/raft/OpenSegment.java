@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the segment to which Ratis was appending, and tells a torn tail from damage. A tail is torn
- * if the power failed when only some sectors of the last write had reached the disk.
+ * Reads the newest file of a Raft log, and distinguishes a torn tail from damaged data. A tail is
+ * torn if the power failed when only some sectors of the last write had reached the disk.
  *
  * <p>Ratis stores each entry as a length, a protobuf message and a checksum, in a file that it has
  * filled with zeros. A sector that was not written therefore reads as zeros. The first unreadable
