@@ -3,6 +3,7 @@ package io.swarm4j.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.store.internal.TextChecksum;
+import io.swarm4j.testing.Repetitions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -37,20 +38,30 @@ record Released(String version) {
     return all().subList(0, 2);
   }
 
+  /** Returns the first release with the level and the latest one, or weekly also those between. */
+  private static List<Released> sinceLevel(int level) {
+    List<Released> releases = all().subList(level - 1, all().size());
+    return Repetitions.of(List.of(releases.get(0), LATEST), releases);
+  }
+
+  static List<Released> sinceLevel1() {
+    return sinceLevel(1);
+  }
+
   static List<Released> sinceLevel2() {
-    return all().subList(1, all().size());
+    return sinceLevel(2);
   }
 
   static List<Released> sinceLevel3() {
-    return all().subList(2, all().size());
+    return sinceLevel(3);
   }
 
   static List<Released> sinceLevel4() {
-    return all().subList(3, all().size());
+    return sinceLevel(4);
   }
 
   static List<Released> sinceLevel5() {
-    return all().subList(4, all().size());
+    return sinceLevel(5);
   }
 
   InputStream open(String name) {

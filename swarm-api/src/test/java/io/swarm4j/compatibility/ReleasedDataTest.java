@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the data directories of released versions open without losing any data. */
 @ParameterizedClass
-@MethodSource("io.swarm4j.compatibility.Released#all")
+@MethodSource("io.swarm4j.compatibility.Released#sinceLevel1")
 @Tag("slow")
 class ReleasedDataTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

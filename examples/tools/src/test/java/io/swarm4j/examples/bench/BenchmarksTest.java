@@ -2,13 +2,14 @@ package io.swarm4j.examples.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.testing.Repetitions;
 import io.swarm4j.testing.Surroundings;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 /**
@@ -16,9 +17,14 @@ import picocli.CommandLine;
  * {@code examples/run bench --smallest} tries every benchmark.
  */
 class BenchmarksTest {
+  static List<Benchmark> benchmarks() {
+    return Repetitions.of(
+        List.of(Benchmark.START, Benchmark.COMMIT, Benchmark.NODE),
+        List.of(Benchmark.START, Benchmark.COMMIT, Benchmark.TRANSACT, Benchmark.NODE));
+  }
 
   @ParameterizedTest
-  @EnumSource(names = {"START", "COMMIT", "TRANSACT", "NODE"})
+  @MethodSource("benchmarks")
   @Timeout(480)
   @Tag("integration")
   void benchmarkWorks(Benchmark benchmark) {
