@@ -11,8 +11,11 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.Certificate;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
@@ -47,6 +50,13 @@ public final class ClusterSecret {
           "\\$([A-Z_][A-Z0-9_]*|[a-z_]+)|%\\w+%|.*(\\$\\{[\\w.:-]+}|\\$\\([\\w ./<-]+\\)|\\{\\{[\\w"
               + " .|-]+}}).*");
 
+  /**
+   * The keys of the secrets that the application still refers to. Deriving a key is the largest
+   * cost of starting a member, so the members in one JVM share the result.
+   */
+  private static final Map<String, SecretKeySpec> DERIVED =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   private final List<SecretKeySpec> keys;
 
   /**
@@ -70,7 +80,8 @@ public final class ClusterSecret {
    * passed {@link #check}.
    */
   public ClusterSecret(List<String> secrets) {
-    keys = secrets.stream().map(ClusterSecret::derive).toList();
+    keys =
+        secrets.stream().map(each -> DERIVED.computeIfAbsent(each, ClusterSecret::derive)).toList();
   }
 
   /**
