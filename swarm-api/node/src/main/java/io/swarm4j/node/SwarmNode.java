@@ -648,7 +648,7 @@ public final class SwarmNode implements AutoCloseable {
       return List.of(state.description());
     }
     List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.troubles());
-    if (state == State.FORMING && found.isEmpty()) {
+    if ((state == State.FORMING || present == null) && found.isEmpty()) {
       found.add(state.description());
     }
     if (present != null && status.isUsable()) {

@@ -39,7 +39,9 @@ class ResizedClusterTest {
             "-Djdk.net.hosts.file=" + root.resolve("hosts"),
             "-Dsun.net.inetaddr.ttl=0");
 
-    assertThat(output).contains("resized, with the record kept");
+    assertThat(output)
+        .as(output.substring(Math.max(0, output.indexOf("Exception in thread \"main\""))))
+        .contains("resized, with the record kept");
   }
 
   static final class StatefulSet {
