@@ -40,6 +40,7 @@ services:
     healthcheck:
       test: ["CMD-SHELL", "pg_isready -h localhost -U payments"]
       interval: 5s
+      start_period: 3m # A busy build server needs more than three intervals to create the database.
 
   kafka-1:
     <<: *broker
