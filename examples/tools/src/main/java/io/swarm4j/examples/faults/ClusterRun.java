@@ -240,6 +240,7 @@ final class ClusterRun implements AutoCloseable {
     for (int other : others) {
       discard(other);
     }
+    cluster.loseDisksOfAddedMembers();
     cluster.resource().restored(backedUp.minus(failover), Instant.now());
     cluster.notes().restored(backedUp, Instant.now());
     cluster.ledger().restored();

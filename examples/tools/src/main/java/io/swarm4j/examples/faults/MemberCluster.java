@@ -311,6 +311,18 @@ public final class MemberCluster implements AutoCloseable {
     members.forEach(ManagerProcess::kill);
   }
 
+  /**
+   * Moves the disks of the members that {@link #grow} has added aside, as the manual demands for a
+   * restore. Those members would otherwise return as a part of the former swarm.
+   */
+  void loseDisksOfAddedMembers() throws IOException {
+    for (int number = size + 1; number <= members.size(); number++) {
+      if (Files.exists(folder(number))) {
+        loseDisk(number);
+      }
+    }
+  }
+
   void loseDisk(int number) throws IOException {
     Path folder = folder(number);
     Files.move(folder, folder.resolveSibling(folder.getFileName() + "-lost-" + ++lostDisks));
