@@ -18,8 +18,12 @@ import java.util.function.Predicate;
  * machine. This class is thread-safe.
  */
 final class FencedResource {
+  /** The number of runs that a schedule makes up, according to {@code docs/workers.md}. */
+  private static final int MAX_BACKLOG = 100;
+
   private final Map<String, NavigableMap<Long, Holder>> parts = new TreeMap<>();
   private final NavigableMap<Instant, List<Attempt>> runs = new TreeMap<>();
+  private final NavigableMap<Instant, Duration> delays = new TreeMap<>();
   private final List<Pause> pauses = new ArrayList<>();
   private final List<String> sharedTokens = new ArrayList<>();
 
@@ -55,9 +59,11 @@ final class FencedResource {
       write(member, words[1], Long.parseLong(words[2]), Instant.parse(words[3]));
     } else if (words.length == 3 && words[0].equals("pause")) {
       paused(member, Instant.parse(words[1]), Instant.parse(words[2]));
-    } else if (words.length == 4 && words[0].equals("run")) {
-      runs.computeIfAbsent(Instant.parse(words[3]), due -> new ArrayList<>())
+    } else if (words.length == 5 && words[0].equals("run")) {
+      Instant due = Instant.parse(words[3]);
+      runs.computeIfAbsent(due, first -> new ArrayList<>())
           .add(new Attempt(Integer.parseInt(words[1]), Long.parseLong(words[2])));
+      delays.putIfAbsent(due, Duration.between(due, Instant.parse(words[4])));
     }
   }
 
@@ -165,8 +171,15 @@ final class FencedResource {
     for (Map.Entry<Instant, List<Attempt>> run : runs.entrySet()) {
       Instant due = run.getKey();
       List<Attempt> attempts = run.getValue();
-      if (!due.equals(expected)) {
-        found.add("the runs from " + expected + " until before " + due + " were lost");
+      if (!due.equals(expected) && !followsFullBacklog(due)) {
+        found.add(
+            "the runs from "
+                + expected
+                + " until before "
+                + due
+                + " were lost, and the next run was "
+                + delays.get(due)
+                + " late");
       }
       if ((attempts.stream().map(Attempt::run).distinct().count() > 1 && !mayRepeat(due))
           || attempts.stream().distinct().count() < attempts.size()) {
@@ -175,6 +188,19 @@ final class FencedResource {
       expected = due.plus(period);
     }
     return found;
+  }
+
+  /**
+   * Checks whether the schedule was allowed to drop the runs before the one that was due at {@code
+   * due}. After a long outage, a schedule drops the oldest runs, so this run is a full backlog
+   * late. With a full queue, it drops the newest runs, so the run at the head of the queue is that
+   * late.
+   */
+  private boolean followsFullBacklog(Instant due) {
+    Duration full = period.multipliedBy(MAX_BACKLOG - 1L);
+    return delays.headMap(due, true).descendingMap().values().stream()
+        .limit(MAX_BACKLOG + 1L)
+        .anyMatch(delay -> delay.compareTo(full) >= 0);
   }
 
   /**
@@ -234,6 +260,16 @@ final class FencedResource {
         + runs.size()
         + " scheduled runs, "
         + runs.values().stream().filter(attempts -> attempts.size() > 1).count()
-        + " of them repeated with a higher token because their completion was not stored";
+        + " of them repeated with a higher token because their completion was not stored; "
+        + droppedRuns()
+        + " runs were dropped, and the longest delay was "
+        + delays.values().stream().max(Duration::compareTo).orElse(Duration.ZERO).toSeconds()
+        + " s";
+  }
+
+  private long droppedRuns() {
+    return runs.isEmpty()
+        ? 0
+        : Duration.between(runs.firstKey(), runs.lastKey()).dividedBy(period) + 1 - runs.size();
   }
 }

@@ -139,7 +139,8 @@ final class MemberProgram {
   }
 
   private static void report(Call call) {
-    System.out.println("run " + call.run() + " " + call.token() + " " + call.due().orElseThrow());
+    Instant due = call.due().orElseThrow();
+    System.out.println("run " + call.run() + " " + call.token() + " " + due + " " + Instant.now());
   }
 
   private static String done(Runnable order) {

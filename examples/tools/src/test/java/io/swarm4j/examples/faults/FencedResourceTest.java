@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the checker of {@code examples/run cluster-faults} detects fencing violations. */
@@ -19,7 +20,11 @@ class FencedResourceTest {
   }
 
   private void run(int number, long token, int due) {
-    resource.handle("m1", "run " + number + " " + token + " " + at(due));
+    run(number, token, due, due);
+  }
+
+  private void run(int number, long token, int due, int started) {
+    resource.handle("m1", "run " + number + " " + token + " " + at(due) + " " + at(started));
   }
 
   @Test
@@ -65,5 +70,25 @@ class FencedResourceTest {
         .satisfiesExactly(
             lost -> assertThat(lost).contains("lost"),
             doubled -> assertThat(doubled).contains("doubled"));
+  }
+
+  @Test
+  void runsMayBeDroppedOnlyIfTheOutageExceedsTheBacklog() {
+    run(1, 1, 10);
+    run(2, 2, 20, 119);
+    assertThat(resource.violations()).isEmpty();
+    assertThat(resource.report()).contains("9 runs were dropped");
+
+    IntStream.rangeClosed(21, 130).forEach(due -> run(due, due, due, Math.max(due, 119)));
+    run(140, 140, 140, 238);
+    assertThat(resource.violations()).singleElement().asString().contains("lost");
+  }
+
+  @Test
+  void runsMayBeDroppedWhileTheQueueIsFull() {
+    IntStream.rangeClosed(1, 100).forEach(due -> run(due, due, due, 105));
+    run(101, 101, 106);
+
+    assertThat(resource.violations()).isEmpty();
   }
 }
