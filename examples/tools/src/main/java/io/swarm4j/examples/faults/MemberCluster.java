@@ -152,6 +152,8 @@ public final class MemberCluster implements AutoCloseable {
       Commands.run("cp", "-a", disk + "/.", folder(number) + "/");
       original.signal("CONT");
       resource.paused(name(number), from, Instant.now());
+      // Without this, a later power failure would empty the files that the member never rewrites.
+      Commands.run("sync", "-f", folder(number) + "/");
       members.set(number - 1, newProcess(number, network));
       restart(number);
     } catch (IOException | InterruptedException | RuntimeException failed) {
