@@ -57,7 +57,7 @@
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- libraries -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -68,15 +68,15 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <grpc.version>1.85.1</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <immutables.version>2.10.1</immutables.version>
+    <immutables.version>2.12.3</immutables.version>
     <jackson.version>2.22.4</jackson.version>
     <jackson3.version>3.3.0</jackson3.version>
     <jmh.version>1.37</jmh.version>
     <jol.version>0.17</jol.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <logback.version>1.5.38</logback.version>
-    <micrometer.version>1.17.3</micrometer.version>
+    <micrometer.version>1.18.0</micrometer.version>
     <netty.version>4.2.21.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
     <ratis.version>3.3.0</ratis.version>
