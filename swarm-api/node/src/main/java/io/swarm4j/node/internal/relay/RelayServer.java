@@ -18,6 +18,7 @@ import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.rpc.AuthInterceptor;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.node.internal.rpc.Http2Limits;
 import io.swarm4j.node.internal.rpc.RelayProtocol;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.View;
@@ -33,7 +34,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptors;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.bootstrap.Bootstrap;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelFuture;
@@ -61,6 +61,7 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
   private final NodeId node;
   private final Supplier<View> views;
   private final GrpcEventLoops loops;
+  private final Http2Limits limits = new Http2Limits();
   private final Server server;
 
   /**
@@ -84,8 +85,8 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
             .addMethod(RelayProtocol.CONNECT, this)
             .build();
     server =
-        NettyServerBuilder.forAddress(address)
-            .sslContext(NodeTls.server(own))
+        limits
+            .serverBuilder(address, NodeTls.server(own))
             .bossEventLoopGroup(loops.group())
             .workerEventLoopGroup(loops.group())
             .channelType(loops.listening())
@@ -138,6 +139,7 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
 
   @Override
   public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
+    limits.exempt(call); // A member needs one stream for each connection that it relays.
     InetSocketAddress target;
     try {
       target =

@@ -24,7 +24,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptors;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,6 @@ public final class NodeServer implements AutoCloseable {
   private static final long IDLE_SECONDS = 10;
 
   private static final long MIN_KEEP_ALIVE_SECONDS = 5;
-  private static final int MAX_CALLS_PER_CONNECTION = 100;
   private static final long CLOSE_SECONDS = 2;
 
   private final Server server;
@@ -154,8 +152,8 @@ public final class NodeServer implements AutoCloseable {
       List<ServerServiceDefinition> services) {
     HandshakeQueue handshakes = new HandshakeQueue();
     Server server =
-        NettyServerBuilder.forAddress(address)
-            .sslContext(tls)
+        new Http2Limits()
+            .serverBuilder(address, tls)
             .bossEventLoopGroup(loops.group())
             .workerEventLoopGroup(loops.group())
             .channelFactory(() -> loops.listener(handshakes))
@@ -171,7 +169,7 @@ public final class NodeServer implements AutoCloseable {
             .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
             .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
             .permitKeepAliveTime(MIN_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-            .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
+            .maxConcurrentCallsPerConnection(Http2Limits.MAX_STREAMS)
             .maxInboundMessageSize(LARGEST_MESSAGE)
             .maxInboundMetadataSize(LARGEST_HEADERS)
             .addStreamTracerFactory(limiter)

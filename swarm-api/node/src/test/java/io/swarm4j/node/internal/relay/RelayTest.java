@@ -31,6 +31,8 @@ import io.swarm4j.node.internal.pki.WrongNodeException;
 import io.swarm4j.node.internal.relay.RelayClient.Place;
 import io.swarm4j.node.internal.relay.RelayPeers.Peer;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.node.internal.rpc.Http2Limits;
+import io.swarm4j.node.internal.rpc.RawHttp2Client;
 import io.swarm4j.node.internal.rpc.RelayProtocol;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
@@ -256,6 +258,29 @@ class RelayTest {
     Status status = ask(channelTo(place.peer()), misdirected, program.getLocalPort());
 
     assertThat(status.getDescription()).contains("meant for node " + absent);
+  }
+
+  @Test
+  void clientWithoutACertificateCanOpenOnlyALimitedNumberOfStreams() throws Exception {
+    RawHttp2Client client = own(new RawHttp2Client(place.peer().address().port()));
+
+    assertThat(client.open(RelayProtocol.CONNECT, Http2Limits.MAX_STREAMS + 5))
+        .isEqualTo(Http2Limits.MAX_STREAMS);
+
+    // The acknowledged settings have no limit, and are in force until the next stream has opened.
+    client.acknowledgeSettings();
+    assertThat(client.open(RelayProtocol.CONNECT, 5)).isOne();
+  }
+
+  @Test
+  void memberCanRelayMoreConnectionsThanAClientWithoutACertificate() throws Exception {
+    call();
+    own(program.accept());
+
+    for (int i = 0; i < Http2Limits.MAX_STREAMS + 5; i++) {
+      own(new Socket(place.address().toInetAddress(), place.port())).getOutputStream().write(i);
+      assertThat(own(program.accept()).getInputStream().read()).isEqualTo(i);
+    }
   }
 
   private Channel channelTo(Peer peer) {
