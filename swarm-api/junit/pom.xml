@@ -14,7 +14,7 @@
   <artifactId>swarm-junit</artifactId>
 
   <name>Swarm4J JUnit</name>
-  <description>Starts a swarm for JUnit 5 tests, and injects faults into it.</description>
+  <description>Starts a swarm for tests with JUnit 5 or 6, and injects faults into it.</description>
 
   <properties>
     <module.name>io.swarm4j.junit</module.name>
