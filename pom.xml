@@ -137,7 +137,6 @@
     <install-plugin.version>3.1.4</install-plugin.version>
     <japicmp-plugin.version>0.27.0</japicmp-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
-    <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <moditect-plugin.version>1.3.0.Final</moditect-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
     <shade-plugin.version>3.6.1</shade-plugin.version>
@@ -989,8 +988,12 @@
       </properties>
     </profile>
     <profile>
-      <!-- Adds what Maven Central requires: sources, Javadoc and a bill of materials. .ci/release signs and checks them. -->
+      <!-- Adds the sources and a bill of materials to each artifact. .ci/release adds the Javadoc, and signs and checks the files. -->
       <id>release</id>
+      <properties>
+        <skipTests>true</skipTests>
+        <skipTestCompilation>true</skipTestCompilation>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1025,31 +1028,19 @@
             </executions>
           </plugin>
           <plugin>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <version>${javadoc-plugin.version}</version>
-            <configuration>
-              <legacyMode>true</legacyMode> <!-- Uses the class path instead of the module path. -->
-              <!-- Leaves out the packages that are named internal or marked @Internal. -->
-              <excludePackageNames>
-                *.internal:*.internal.*:
-                io.swarm4j.agent.protocol:io.swarm4j.dispatcher:io.swarm4j.orchestrator:
-                io.swarm4j.engine.http:io.swarm4j.engine.json:
-                io.swarm4j.network.allocator:io.swarm4j.network.dataplane.kernel:io.swarm4j.network.dns:
-                io.swarm4j.network.endpoint:io.swarm4j.network.lb:io.swarm4j.network.ports:
-                io.swarm4j.store.codec:io.swarm4j.store.file:io.swarm4j.store.history
-              </excludePackageNames>
-              <doclint>all,-missing</doclint>
-              <quiet>true</quiet>
-              <notimestamp>true</notimestamp>
-              <detectOfflineLinks>false</detectOfflineLinks>
-              <detectJavaApiLink>false</detectJavaApiLink>
-            </configuration>
+            <!-- Lists the libraries for .ci/javadoc. -->
+            <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <id>javadoc</id>
+                <id>class-path</id>
+                <phase>process-classes</phase>
                 <goals>
-                  <goal>jar</goal>
+                  <goal>build-classpath</goal>
                 </goals>
+                <configuration>
+                  <includeScope>compile</includeScope>
+                  <outputFile>${project.build.directory}/class-path.txt</outputFile>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -92,4 +92,64 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!--
+        Reduces the test jar to the test kit for runtimes, which docs/extending.md describes. The other fixtures, the project's
+        JUnit extensions and its log configuration must not reach the tests of users.
+      -->
+      <id>release</id>
+      <properties>
+        <test.kit>%regex[io/swarm4j/testing/(RuntimeContract|TestProgram|TestTask|ShellPrograms|HttpProgram|CollectedLog|WatchedTime|ForwardingTime|Feature)[.$].*]</test.kit>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <skip>false</skip>
+                  <testIncludes>
+                    <testInclude>${test.kit}</testInclude>
+                  </testIncludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-support</id>
+                <configuration>
+                  <includes>
+                    <include>${test.kit}</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-kit-sources</id>
+                <goals>
+                  <goal>test-jar-no-fork</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>${test.kit}</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

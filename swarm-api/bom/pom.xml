@@ -41,6 +41,12 @@
       </dependency>
       <dependency>
         <groupId>io.swarm4j</groupId>
+        <artifactId>swarm-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.swarm4j</groupId>
         <artifactId>swarm-raft</artifactId>
         <version>${project.version}</version>
       </dependency>
