@@ -1,0 +1,29 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: weekly
+    cooldown:
+      default-days: 7
+    groups:
+      patches:
+        update-types: [patch]
+    ignore:
+      # The artifacts are compiled against the oldest supported versions of these frameworks.
+      - dependency-name: org.junit*
+        update-types: [version-update:semver-major]
+      - dependency-name: org.springframework.boot:*
+        update-types: [version-update:semver-major, version-update:semver-minor]
+      # Later versions do not run on JDK 17.
+      - dependency-name: com.google.errorprone:error_prone_core
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: weekly
+    cooldown:
+      default-days: 7
+    groups:
+      actions:
+        patterns: ['*']
