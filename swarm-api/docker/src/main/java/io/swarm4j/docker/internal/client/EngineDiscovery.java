@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -71,6 +72,24 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
     return address(host, wantsTls ? Path.of(folder) : null);
   }
 
+  /**
+   * Connects to the engine that {@link #find} returns.
+   *
+   * @param limit the timeout for a response
+   * @throws UnavailableException if no engine answers. The message names the settings to check
+   */
+  public EngineConnection connect(Duration limit) {
+    EngineAddress address = find();
+    try {
+      return EngineConnection.open(address, limit);
+    } catch (UnavailableException unusable) {
+      throw new UnavailableException(
+          unusable.getMessage()
+              + " (the engine is chosen by DOCKER_HOST, ~/.testcontainers.properties or the Docker context)",
+          unusable);
+    }
+  }
+
   private static boolean isHttps(String host) {
     return host.strip().startsWith("https:");
   }
@@ -104,7 +123,12 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
 
   private static EngineAddress address(String host, @Nullable Path certificates) {
     try {
-      URI uri = URI.create(host.strip().replaceFirst("^https?:", "tcp:"));
+      String port = certificates == null ? ":2375" : ":2376";
+      URI uri =
+          URI.create(
+              host.strip()
+                  .replaceFirst("^https?:", "tcp:")
+                  .replaceFirst("^(tcp://(?:[^:/\\[]+|\\[[^]]+]))/?$", "$1" + port));
       return new EngineAddress(uri, "tcp".equals(uri.getScheme()) ? certificates : null);
     } catch (IllegalArgumentException | InvalidSpecException unusable) {
       throw new UnavailableException(

@@ -126,10 +126,9 @@ public record StoredLogins(Path folder, String helpers, String variable) {
     try {
       JsonNode config = config();
       String registry = registry(image);
-      String helper = field(config, "credHelpers").path(registry).asText("");
-      if (helper.isEmpty()) {
-        helper = field(config, "credsStore").asText("");
-      }
+      // An empty entry selects the logins in the file itself, as it does for the docker CLI.
+      JsonNode own = field(config, "credHelpers").path(registry);
+      String helper = (own.isTextual() ? own : field(config, "credsStore")).asText("");
       Optional<AuthConfig> kept =
           helper.isEmpty() ? Optional.empty() : ask(helpers + helper, registry);
       return kept.isPresent() ? kept : written(field(config, "auths"), registry);

@@ -80,7 +80,7 @@ final class PodRuntimes implements ContainerRuntimes {
     @Override
     public Optional<String> obstacle() {
       try {
-        EngineConnection.open(EngineDiscovery.ofProcess().find(), ANSWER_LIMIT).close();
+        EngineDiscovery.ofProcess().connect(ANSWER_LIMIT).close();
         return Optional.empty();
       } catch (SwarmException absent) {
         return Optional.of(String.valueOf(absent.getMessage()));
@@ -129,8 +129,7 @@ final class PodRuntimes implements ContainerRuntimes {
   private ContainerTools connect() {
     try {
       EngineConnection engine =
-          EngineConnection.open(
-              EngineDiscovery.ofProcess().find(), EngineConnection.DEFAULT_ANSWER_LIMIT);
+          EngineDiscovery.ofProcess().connect(EngineConnection.DEFAULT_ANSWER_LIMIT);
       return new ContainerTools(
           time, engine, PullPolicy.MISSING, RegistryCredentials.STORED, new PulledImages(null));
     } catch (UnavailableException absent) {

@@ -10,6 +10,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,24 @@ class EngineDiscoveryTest {
 
     environment.put("DOCKER_TLS_VERIFY", "1");
     assertThat(find().certificates()).isEqualTo(Path.of("certs"));
+  }
+
+  @Test
+  void anAddressWithoutAPortGetsTheDefaultPort() {
+    environment.put("DOCKER_HOST", "tcp://127.0.0.1");
+    assertThat(find().uri()).hasPort(2375);
+
+    environment.put("DOCKER_TLS_VERIFY", "1");
+    assertThat(find().uri()).hasPort(2376);
+  }
+
+  @Test
+  void aSocketWithoutAnEngineIsNamedWithItsSettingAndTheRemedy() throws IOException {
+    write("stale.sock", "");
+    environment.put("DOCKER_HOST", "unix://" + home.resolve("stale.sock"));
+
+    assertThatThrownBy(() -> discovery().connect(Duration.ofMinutes(1)))
+        .hasMessageContainingAll("stale.sock", "DOCKER_HOST", "start the engine");
   }
 
   @Test

@@ -104,6 +104,9 @@ class StoredLoginsTest {
     assertThat(find("t.example/app")).contains("token t");
     assertThat(find("w.example/app")).contains("written a");
     assertThat(find("gone.example/app")).isEmpty();
+
+    configure("{\"credsStore\":\"all\",\"credHelpers\":{\"r.example\":\"\"}}");
+    assertThat(find("r.example/app")).as("an empty helper bypasses the store").isEmpty();
   }
 
   @Test
