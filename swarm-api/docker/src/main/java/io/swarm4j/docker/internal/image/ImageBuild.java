@@ -1,7 +1,5 @@
 package io.swarm4j.docker.internal.image;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.github.dockerjava.api.command.BuildImageCmd;
 import com.github.dockerjava.api.model.AuthConfigurations;
 import com.github.dockerjava.api.model.BuildResponseItem;
@@ -21,20 +19,27 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Builds one image on the engine from the {@code build} section of a compose file. */
+/**
+ * Builds one image on the engine from the {@code build} section of a compose file. The engine's
+ * classic builder needs no other program, so {@link Buildx} is used only for a Dockerfile that
+ * needs BuildKit.
+ */
 public final class ImageBuild extends EngineStream<BuildResponseItem> {
   private static final Pattern BUILT = Pattern.compile("Successfully built (\\p{XDigit}+)");
-  private static final Pattern BASE =
-      Pattern.compile("(?im)^\\s*FROM\\s+(?:--\\S+\\s+)*([^\\s$]+)\\s");
   private static final Pattern COLORS = Pattern.compile("\u001b\\[[0-9;]*m");
   private static final int KEPT_LINES = 20;
+  private static final String CLASSIC_REMEDY =
+      "correct the Dockerfile, or, if it needs BuildKit, install the docker CLI with buildx, or name"
+          + " the image with the key image and run docker compose build first";
 
   private final Consumer<String> progress;
   private final Deque<String> lastLines = new ArrayDeque<>();
@@ -46,7 +51,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
   }
 
   /**
-   * Builds and tags an image, and returns the beginning of its id. This method blocks.
+   * Builds and tags an image, and returns a reference to it. This method blocks.
    *
    * @param platform the platform to build for, or an empty string for that of the engine
    * @param progress receives each line of the build's output
@@ -60,47 +65,94 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
       String platform,
       Consumer<String> progress)
       throws InterruptedException {
-    String context = build.context();
-    ImageBuild result = new ImageBuild(progress);
-    try (Closeables resources = new Closeables()) {
-      BuildImageCmd command = engine.streams().buildImageCmd();
-      String name = build.dockerfile();
-      if (context.matches(".*://.*|git@.*")) {
-        command
-            .withRemote(URI.create(context.replaceFirst("^(git@[^:]+):", "ssh://$1/")))
-            .withDockerfilePath(name);
-      } else {
-        Path file = Path.of(context).resolve(name);
-        String inline = build.dockerfileInline();
-        String text = inline.isEmpty() ? new String(Files.readAllBytes(file), UTF_8) : inline;
-        Path archive = Files.createTempFile("swarm4j-build-", ".tar");
-        resources.own(() -> Files.delete(archive));
-        new BuildContext(Path.of(context), file)
-            .write(text, new BufferedOutputStream(Files.newOutputStream(archive)));
-        command
-            .withTarInputStream(resources.own(Files.newInputStream(archive)))
-            .withDockerfilePath(BuildContext.DOCKERFILE)
-            .withBuildAuthConfigs(logins(images, text));
+    try {
+      Dockerfile file = Dockerfile.of(build);
+      // Podman's own builder understands the syntax of BuildKit.
+      Supplier<Optional<Buildx>> buildx =
+          () -> engine.isPodman() ? Optional.empty() : Buildx.find(engine.address());
+      ImageBuild result = new ImageBuild(progress);
+      Optional<Buildx> chosen = file.needsBuildKit() ? buildx.get() : Optional.empty();
+      if (chosen.isEmpty()) {
+        result.runClassic(engine, images, tag, build, file, platform);
+        chosen = result.mayNeedBuildKit(file) ? buildx.get() : Optional.empty();
       }
-      configure(command.withTags(Set.of(tag)), build, platform);
-      resources.own(command.exec(result)).await();
+      if (chosen.isEmpty()) {
+        return result.imageId(tag, CLASSIC_REMEDY);
+      }
+      result = new ImageBuild(progress);
+      result.runBuildx(chosen.get(), images, tag, build, platform);
+      return result.imageId(tag, "correct the Dockerfile");
     } catch (IOException unreadable) {
       throw failure(
           tag,
-          FileErrors.reason(unreadable, Path.of(context))
+          FileErrors.reason(unreadable, Path.of(build.context()))
               + "; correct the service's build section");
-    } catch (RuntimeException refused) {
-      result.error = EngineFailures.text(refused);
     }
-    return result.imageId(tag);
   }
 
-  private static AuthConfigurations logins(EngineImages images, String dockerfile) {
+  private void runClassic(
+      EngineConnection engine,
+      EngineImages images,
+      String tag,
+      EngineOptions.Build build,
+      Dockerfile file,
+      String platform)
+      throws IOException, InterruptedException {
+    String context = build.context();
+    try (Closeables resources = new Closeables()) {
+      BuildImageCmd command = engine.streams().buildImageCmd();
+      if (Dockerfile.isRemote(build)) {
+        command
+            .withRemote(URI.create(context.replaceFirst("^(git@[^:]+):", "ssh://$1/")))
+            .withDockerfilePath(build.dockerfile());
+      } else {
+        Path archive = Files.createTempFile("swarm4j-build-", ".tar");
+        resources.own(() -> Files.delete(archive));
+        new BuildContext(Path.of(context), Path.of(context).resolve(build.dockerfile()))
+            .write(file.text(), new BufferedOutputStream(Files.newOutputStream(archive)));
+        command
+            .withTarInputStream(resources.own(Files.newInputStream(archive)))
+            .withDockerfilePath(BuildContext.DOCKERFILE)
+            .withBuildAuthConfigs(logins(images, file, build));
+      }
+      configure(command.withTags(Set.of(tag)), build, platform);
+      resources.own(command.exec(this)).await();
+    } catch (RuntimeException refused) {
+      end(null, EngineFailures.text(refused));
+    }
+  }
+
+  /**
+   * Checks whether the classic builder has failed in a way that BuildKit might not. A failed
+   * command counts only if the file has several stages, because BuildKit skips those that are not
+   * used.
+   */
+  private synchronized boolean mayNeedBuildKit(Dockerfile file) {
+    return error != null && (!error.contains("returned a non-zero code") || file.hasStages());
+  }
+
+  private void runBuildx(
+      Buildx buildx, EngineImages images, String tag, EngineOptions.Build build, String platform)
+      throws IOException, InterruptedException {
+    Optional<String> id = buildx.build(tag, build, platform, this::note);
+    if (id.isEmpty()) {
+      end(null, "docker buildx reported an error");
+    } else {
+      // The containerd image store does not know an image by every id that buildx may report.
+      end(images.find(id.get()).isPresent() ? id.get() : tag, null);
+    }
+  }
+
+  private synchronized void end(@Nullable String image, @Nullable String failure) {
+    built = image;
+    error = failure;
+  }
+
+  private static AuthConfigurations logins(
+      EngineImages images, Dockerfile file, EngineOptions.Build build) {
     AuthConfigurations logins = new AuthConfigurations();
-    BASE.matcher(dockerfile + "\n")
-        .results()
-        .map(base -> base.group(1))
-        .filter(base -> !base.equals("scratch") && images.find(base).isEmpty())
+    file.images(build.args()).stream()
+        .filter(base -> build.pull() || images.find(base).isEmpty())
         .forEach(base -> images.loginsOfNode(base).forEach(logins::addConfig));
     return logins;
   }
@@ -135,20 +187,24 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
     for (String line : COLORS.matcher(output).replaceAll("").lines().toList()) {
       Matcher id = BUILT.matcher(line);
       built = id.lookingAt() ? id.group(1) : built;
-      if (!line.isBlank()) {
-        progress.accept(line);
-        lastLines.add(line);
-        if (lastLines.size() > KEPT_LINES) {
-          lastLines.remove();
-        }
-      }
+      note(line);
     }
     if (item.getStatus() != null) {
       progress.accept(item.getStatus());
     }
   }
 
-  private synchronized String imageId(String tag) {
+  private synchronized void note(String line) {
+    if (!line.isBlank()) {
+      progress.accept(line);
+      lastLines.add(line);
+      if (lastLines.size() > KEPT_LINES) {
+        lastLines.remove();
+      }
+    }
+  }
+
+  private synchronized String imageId(String tag, String remedy) {
     if (error == null && built != null) {
       return built;
     }
@@ -156,8 +212,8 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
     throw failure(
         tag,
         reason
-            + "; correct the Dockerfile, or, if it needs BuildKit, name the image with the key image"
-            + " and run docker compose build first"
+            + "; "
+            + remedy
             + lastLines.stream().map(line -> "\n    " + line).collect(Collectors.joining()));
   }
 

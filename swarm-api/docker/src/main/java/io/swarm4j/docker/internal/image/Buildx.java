@@ -1,0 +1,146 @@
+package io.swarm4j.docker.internal.image;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.time.internal.Subprocess;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Builds images with the BuildKit of an engine, by running the docker CLI's plugin buildx. The
+ * methods block.
+ *
+ * @param program the words that call buildx
+ */
+record Buildx(List<String> program, EngineAddress engine) {
+  private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
+  private static final long POLL_MILLIS = 100;
+
+  /** Returns buildx if it is installed, as a plugin of the docker CLI or on the {@code PATH}. */
+  static Optional<Buildx> find(EngineAddress engine) {
+    return Stream.of(List.of("docker", "buildx"), List.of("docker-buildx"))
+        .map(program -> new Buildx(program, engine))
+        .filter(Buildx::isInstalled)
+        .findFirst();
+  }
+
+  private boolean isInstalled() {
+    try {
+      return Subprocess.run(command(List.of("version")), "", ANSWER_LIMIT).exitCode() == 0;
+    } catch (IOException absent) {
+      return false;
+    }
+  }
+
+  /** Returns a command that reaches the swarm's engine, whichever engine the CLI would choose. */
+  ProcessBuilder command(List<String> arguments) {
+    ProcessBuilder command =
+        new ProcessBuilder(Stream.concat(program.stream(), arguments.stream()).toList())
+            .redirectErrorStream(true);
+    Map<String, String> variables = command.environment();
+    variables
+        .keySet()
+        .removeAll(
+            List.of(
+                "DOCKER_CONTEXT",
+                "DOCKER_TLS",
+                "DOCKER_TLS_VERIFY",
+                "DOCKER_CERT_PATH",
+                "DOCKER_DEFAULT_PLATFORM"));
+    variables.put("DOCKER_HOST", engine.uri().toString());
+    // Another builder could be on another machine, and would not see the engine's images.
+    variables.put("BUILDX_BUILDER", "default");
+    variables.put("BUILDX_NO_DEFAULT_ATTESTATIONS", "1");
+    Path certificates = engine.certificates();
+    if (certificates != null) {
+      variables.put("DOCKER_TLS_VERIFY", "1");
+      variables.put("DOCKER_CERT_PATH", certificates.toAbsolutePath().toString());
+    }
+    String configuration = System.getProperty("DOCKER_CONFIG");
+    if (configuration != null) {
+      variables.put("DOCKER_CONFIG", configuration);
+    }
+    return command;
+  }
+
+  /**
+   * Builds and tags an image, and returns its id, or an empty result if the build has failed.
+   *
+   * @param output receives each line that buildx prints
+   */
+  Optional<String> build(
+      String tag, EngineOptions.Build build, String platform, Consumer<String> output)
+      throws IOException, InterruptedException {
+    Path folder = Files.createTempDirectory("swarm4j-build-");
+    Path id = folder.resolve("id");
+    Path log = folder.resolve("log");
+    Path inline = folder.resolve("Dockerfile");
+    try {
+      String file = build.dockerfile();
+      if (!build.dockerfileInline().isEmpty()) {
+        file = Files.writeString(inline, build.dockerfileInline()).toString();
+      } else if (!Dockerfile.isRemote(build)) {
+        file = Path.of(build.context()).resolve(file).toString();
+      }
+      List<String> words = new ArrayList<>(List.of("build", "--load", "--progress=plain"));
+      words.addAll(List.of("--tag=" + tag, "--file=" + file, "--iidfile=" + id));
+      words.addAll(options(build, platform));
+      words.addAll(List.of("--", build.context()));
+      return run(command(words), log, output) == 0
+          ? Optional.of(Files.readString(id).strip())
+          : Optional.empty();
+    } finally {
+      for (Path path : List.of(id, log, inline, folder)) {
+        Files.deleteIfExists(path);
+      }
+    }
+  }
+
+  private static List<String> options(EngineOptions.Build build, String platform) {
+    List<String> words = new ArrayList<>();
+    build.args().forEach((name, value) -> words.add("--build-arg=" + name + "=" + value));
+    build.labels().forEach((name, value) -> words.add("--label=" + name + "=" + value));
+    Stream.of(
+            "--target=" + build.target(), "--network=" + build.network(), "--platform=" + platform)
+        .filter(option -> !option.endsWith("="))
+        .forEach(words::add);
+    words.addAll(List.of("--no-cache=" + build.noCache(), "--pull=" + build.pull()));
+    return words;
+  }
+
+  /** Runs a command with its output in a file, because reading a pipe cannot be interrupted. */
+  private static int run(ProcessBuilder command, Path log, Consumer<String> output)
+      throws IOException, InterruptedException {
+    Process process = command.redirectOutput(log.toFile()).start();
+    try (BufferedReader lines =
+        new BufferedReader(new InputStreamReader(Files.newInputStream(log), UTF_8))) {
+      process.getOutputStream().close();
+      boolean ended = false;
+      while (!ended) {
+        ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+          output.accept(line);
+        }
+      }
+      return process.exitValue();
+    } finally {
+      if (process.isAlive()) {
+        process.descendants().forEach(ProcessHandle::destroy);
+        process.destroy();
+      }
+    }
+  }
+}
