@@ -110,38 +110,59 @@ final class SessionImages {
     String policy = settings.pullPolicy();
     String platform = settings.platform();
     EngineOptions.Build build = settings.build();
-    Optional<InspectImageResponse> present =
-        tools.images().find(name).filter(image -> runsOn(image, platform));
-    if (present.isPresent() && !policy.equals(build != null ? "build" : "always")) {
-      return present.get();
+    Optional<InspectImageResponse> present = find(name, platform);
+    if (policy.equals("always") && build == null) {
+      return pull(name, platform, login);
+    } else if (policy.equals("always") || (present.isPresent() && isStale(present.get(), policy))) {
+      try {
+        return pull(name, platform, login);
+      } catch (TaskFailure failed) {
+        LOG.warn("{}; the image is built, or used as the engine has it", failed.getMessage());
+      }
     }
-    String found = name;
-    try (Progress progress = new Progress((build != null ? "building " : "pulling ") + name)) {
-      if (build != null) {
-        found =
+    if (build != null && (present.isEmpty() || policy.equals("build"))) {
+      try (Progress progress = new Progress("building " + name)) {
+        return existing(
+            name,
             ImageBuild.run(
                 tools.engine(),
                 tools.images(),
                 name,
                 build,
                 platform,
-                line -> progress.latest = line);
-      } else if (policy.equals("never")) {
-        throw missing(name, "pull_policy is never, so load the image into the engine first");
-      } else {
-        pull(name, platform, login, progress);
+                line -> progress.latest = line));
       }
+    } else if (present.isPresent()) {
+      return present.get();
+    } else if (policy.equals("never")) {
+      throw missing(name, "pull_policy is never, so load the image into the engine first");
     }
-    return tools.images().find(found).orElseThrow(() -> missing(name, "the engine has lost it"));
+    return pull(name, platform, login);
   }
 
-  private void pull(String name, String platform, @Nullable Payload login, Progress progress)
+  private Optional<InspectImageResponse> find(String name, String platform) {
+    return tools.images().find(name).filter(image -> runsOn(image, platform));
+  }
+
+  private InspectImageResponse existing(String name, String reference) {
+    return tools
+        .images()
+        .find(reference)
+        .orElseThrow(() -> missing(name, "the engine has lost it"));
+  }
+
+  private boolean isStale(InspectImageResponse image, String policy) {
+    return PullPeriods.isDue(policy, image.getRawValues(), tools.loop().now());
+  }
+
+  private InspectImageResponse pull(String name, String platform, @Nullable Payload login)
       throws InterruptedException {
-    try {
+    try (Progress progress = new Progress("pulling " + name)) {
       tools.images().pull(name, platform, login, reason -> progress.latest = detail(reason));
     } catch (TaskFailure failed) {
       throw missing(name, detail(failed.reason()));
     }
+    return existing(name, name);
   }
 
   private static String detail(Reason reason) {
