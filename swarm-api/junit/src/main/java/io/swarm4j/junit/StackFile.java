@@ -1,6 +1,8 @@
 package io.swarm4j.junit;
 
 import io.swarm4j.Swarm;
+import io.swarm4j.compose.ComposeException;
+import io.swarm4j.compose.ComposeFault;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
@@ -45,6 +47,8 @@ record StackFile(
    */
   private static final Set<String> GENERIC = Set.of("compose", "docker-compose");
 
+  private static final int MAX_NAME = 63;
+
   /**
    * Reads the compose file that a test names, or returns empty if the test names none.
    *
@@ -79,8 +83,38 @@ record StackFile(
         .stringPropertyNames()
         .forEach(name -> variables.put(name, System.getProperty(name, "")));
     variables.putAll(pairs("variables", test.variables()));
+    String name = name(files.get(0));
+    try {
+      return Optional.of(read(test, files, name, variables, containers));
+    } catch (ComposeException refused) {
+      // A build server chooses the name of the folder, so that name gives way to the file's names.
+      int excess =
+          refused.composeFaults().stream()
+              .map(ComposeFault::value)
+              .filter(value -> value.startsWith(name + "_"))
+              .mapToInt(value -> value.length() - MAX_NAME)
+              .max()
+              .orElse(0);
+      if (excess <= 0 || excess >= name.length()) {
+        throw refused;
+      }
+      String shorter = cut(name, name.length() - excess);
+      return Optional.of(read(test, files, shorter, variables, containers));
+    }
+  }
+
+  private static String cut(String name, int length) {
+    return name.substring(0, Math.min(name.length(), length)).replaceFirst("[-_]+$", "");
+  }
+
+  private static StackFile read(
+      SwarmTest test,
+      List<Path> files,
+      String name,
+      Map<String, String> variables,
+      boolean containers) {
     ComposeOptions options =
-        ComposeOptions.builder(name(files.get(0)))
+        ComposeOptions.builder(name)
             .environment(variables)
             .meaning(
                 test.containers() == SwarmTest.Containers.NEVER
@@ -93,13 +127,8 @@ record StackFile(
             .strict(test.strict())
             .build();
     Stack stack = forTest(ComposeFile.read(files, options), RealSwarm.isWanted(test));
-    return Optional.of(
-        new StackFile(
-            files,
-            options,
-            stack,
-            Duration.ofSeconds(test.awaitSeconds()),
-            toComplete(test, stack)));
+    return new StackFile(
+        files, options, stack, Duration.ofSeconds(test.awaitSeconds()), toComplete(test, stack));
   }
 
   private static List<String> toComplete(SwarmTest test, Stack stack) {
@@ -239,7 +268,7 @@ record StackFile(
     String name =
         GENERIC.contains(stem) && folder != null ? String.valueOf(folder.getFileName()) : stem;
     String label = name.replaceAll("[^A-Za-z0-9_-]+", "-").replaceAll("^[-_]+|[-_]+$", "");
-    return label.isEmpty() ? "stack" : label;
+    return label.isEmpty() ? "stack" : cut(label, MAX_NAME);
   }
 
   /** Deploys the stack, and returns the warnings of the deployment. */

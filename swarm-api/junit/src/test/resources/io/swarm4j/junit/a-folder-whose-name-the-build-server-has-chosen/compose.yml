@@ -1,0 +1,2 @@
+services:
+  customer-notification-dispatcher-service: {image: dispatcher}
