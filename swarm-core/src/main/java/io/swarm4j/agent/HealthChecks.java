@@ -48,6 +48,9 @@ final class HealthChecks implements AutoCloseable {
    */
   private boolean toleratesUnhealthy;
 
+  /** Whether an unhealthy task keeps running even if it has never passed its health checks. */
+  private boolean toleratesUnhealthyStart;
+
   /** Receives the combined results of the health checks on the agent's loop. */
   interface Listener {
     /** Called when the task's health has changed. */
@@ -78,16 +81,19 @@ final class HealthChecks implements AutoCloseable {
    * @param service the spec that the task runs
    * @param known the task's health from before a restart of the agent. It is null if there was no
    *     restart, or if the task had not passed its checks by then
+   * @param onTrial whether the task belongs to an update, which must learn that the task has failed
    */
   static @Nullable HealthChecks of(
       Loop loop,
       Container container,
       ServiceSpec service,
       @Nullable TaskHealth known,
+      boolean onTrial,
       Listener listener) {
     ContainerSpec spec = service.task().container();
     HealthChecks all = new HealthChecks(loop, container, listener, known);
     all.toleratesUnhealthy = ComposeProject.includes(service);
+    all.toleratesUnhealthyStart = ComposeProject.isContainer(service) && !onTrial;
     HealthCheck ofImage = spec.health() == null ? container.imageHealth().orElse(null) : null;
     all.add(HEALTH, spec.effectiveHealth(ofImage).orElse(null));
     if (spec.probes() != null) {
@@ -160,7 +166,7 @@ final class HealthChecks implements AutoCloseable {
     }
     if (monitor.verdict() == State.UNHEALTHY
         && !monitor.name().equals(READINESS)
-        && !(toleratesUnhealthy && passed)) {
+        && !(passed ? toleratesUnhealthy : toleratesUnhealthyStart)) {
       publish();
       close();
       String detail =

@@ -84,7 +84,9 @@ final class Readiness implements HealthChecks.Listener {
     boolean passed = status.state() == TaskState.RUNNING;
     TaskHealth known =
         passed ? Objects.requireNonNullElse(status.health(), TaskHealth.PASSED) : null;
-    HealthChecks checks = HealthChecks.of(loop, container, service, known, this);
+    boolean onTrial =
+        run.assignment().task().takeover() != null || service.effectiveUpdate().canaries() > 0;
+    HealthChecks checks = HealthChecks.of(loop, container, service, known, onTrial, this);
     if (checks == null) {
       passed();
       return;

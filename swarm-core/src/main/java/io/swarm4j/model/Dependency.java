@@ -14,7 +14,10 @@ public record Dependency(String service, DependencyCondition condition, boolean 
 
   /** The state that a service must reach before the tasks that depend on it start. */
   public enum DependencyCondition {
-    /** At least one task of the service is starting, is running or has completed. */
+    /**
+     * At least one task of the service is starting, is running or has completed. For a service with
+     * the meaning of Docker Compose, the runtime must have started all replicas.
+     */
     STARTED,
     /**
      * At least one task of the service is running and has passed its health check, if it has one.

@@ -3,6 +3,7 @@ package io.swarm4j.orchestrator;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
@@ -10,9 +11,11 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A service counts as started or healthy as soon as one of its tasks is. It counts as completed
  * when all of its tasks have completed. A dependency on a service with zero replicas is always
  * satisfied.
+ *
+ * <p>A service of a {@link ComposeProject} follows the rules of Docker Compose. It counts as
+ * started only after the runtime has started its containers, even if they have exited since, and
+ * all of its replicas are awaited.
  */
 final class Dependencies {
   private Dependencies() {}
@@ -39,11 +46,57 @@ final class Dependencies {
    */
   static @Nullable Dependency unmet(State state, String scope, ServiceSpec spec) {
     for (Dependency dependency : spec.task().dependsOn()) {
-      if (!isMet(state.in(scope), dependency)) {
-        return dependency;
+      State own = state.in(scope);
+      if (!isMet(own, dependency)
+          && !(ComposeProject.isOptional(spec, dependency) && hasFailed(own, dependency))) {
+        return isRestartOfContainer(own, spec) ? null : dependency;
       }
     }
     return null;
+  }
+
+  /** Checks whether the service of a dependency has ended for good, or is unhealthy. */
+  private static boolean hasFailed(State state, Dependency dependency) {
+    Service service = state.serviceNamed(dependency.service());
+    List<Task> tasks = service == null ? List.of() : state.tasksOf(service.id());
+    return (!tasks.isEmpty() && tasks.stream().noneMatch(Task::isDesiredAlive))
+        || (dependency.condition() == Dependency.DependencyCondition.HEALTHY
+            && tasks.stream().anyMatch(ComposeProject::startsUnhealthy));
+  }
+
+  /**
+   * Checks whether the restart policy starts a container of a Compose project again. An engine does
+   * that without regard to the container's dependencies.
+   */
+  private static boolean isRestartOfContainer(State state, ServiceSpec spec) {
+    if (!ComposeProject.isContainer(spec)
+        || spec.mode().isJob()
+        || spec.task().effectiveRestart().condition() == RestartCondition.NONE) {
+      return false;
+    }
+    Service service = state.serviceNamed(spec.name());
+    return service != null
+        && state.tasksOf(service.id()).stream()
+            .anyMatch(task -> hasStarted(task) && state.specOf(task).task().equals(spec.task()));
+  }
+
+  /** Checks whether the runtime has started the container of a task. */
+  private static boolean hasStarted(Task task) {
+    return task.status().container() != null
+        || task.state() == TaskState.RUNNING
+        || task.state() == TaskState.COMPLETE;
+  }
+
+  /**
+   * Checks whether each replica of a service has a task that has reached a state, has ended, or
+   * cannot be scheduled.
+   */
+  private static boolean hasNoLaggingReplica(
+      State state, Service service, Predicate<Task> reached) {
+    Predicate<Task> settled =
+        reached.or(task -> task.state().isTerminal()).or(TaskWaits::isUnschedulable);
+    return state.slotsOf(service.id()).stream()
+        .allMatch(slot -> state.tasksIn(service.id(), slot).stream().anyMatch(settled));
   }
 
   static boolean isMet(State state, Dependency dependency) {
@@ -57,6 +110,9 @@ final class Dependencies {
       return true;
     }
     List<Task> tasks = state.tasksOf(service.id());
+    if (ComposeProject.includes(service.spec())) {
+      return isMetInProject(state, service, condition, tasks);
+    }
     return switch (condition) {
       case STARTED ->
           tasks.stream()
@@ -66,21 +122,35 @@ final class Dependencies {
                       now == TaskState.STARTING
                           || now == TaskState.RUNNING
                           || now == TaskState.COMPLETE);
-      case HEALTHY ->
-          tasks.stream()
-                  .anyMatch(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
-              || hasFinishedSetUp(service, tasks);
+      case HEALTHY -> tasks.stream().anyMatch(Dependencies::runs);
       case COMPLETED -> hasCompleted(state, service, tasks);
     };
+  }
+
+  private static boolean isMetInProject(
+      State state, Service service, Dependency.DependencyCondition condition, List<Task> tasks) {
+    return switch (condition) {
+      case STARTED ->
+          tasks.stream().anyMatch(Dependencies::hasStarted)
+              && hasNoLaggingReplica(state, service, Dependencies::hasStarted);
+      case HEALTHY ->
+          (tasks.stream().anyMatch(Dependencies::runs)
+                  && hasNoLaggingReplica(state, service, Dependencies::runs))
+              || hasFinishedSetUp(tasks);
+      case COMPLETED -> hasCompleted(state, service, tasks);
+    };
+  }
+
+  private static boolean runs(Task task) {
+    return task.isDesiredAlive() && task.state() == TaskState.RUNNING;
   }
 
   /**
    * Checks whether a service with Compose's meaning has been healthy, and has then exited for good,
    * as a service that creates certificates does. Its dependents must still be able to restart.
    */
-  private static boolean hasFinishedSetUp(Service service, List<Task> tasks) {
-    return ComposeProject.includes(service.spec())
-        && tasks.stream().allMatch(task -> task.state().isTerminal())
+  private static boolean hasFinishedSetUp(List<Task> tasks) {
+    return tasks.stream().allMatch(task -> task.state().isTerminal())
         && tasks.stream()
             .filter(task -> task.state() == TaskState.COMPLETE)
             .map(task -> task.status().health())

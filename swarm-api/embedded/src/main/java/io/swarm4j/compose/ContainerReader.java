@@ -122,7 +122,7 @@ final class ContainerReader {
     return image == null ? "missing" : image;
   }
 
-  private static List<String> words(ComposeFields service, String key) {
+  static List<String> words(ComposeFields service, String key) {
     Value value = service.get(key);
     if (value == null) {
       return List.of();

@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +26,17 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
   private static final int SMALLEST_RANGE = 28;
   private static final String BUILD = "build";
   private static final String NETWORK_MODE = "network_mode";
+  private static final String SERVICE = "service:";
+  private static final List<String> NAMESPACES = List.of(NETWORK_MODE, "ipc", "pid");
+  private static final Pattern SECCOMP_FILE =
+      Pattern.compile("seccomp[=:](?!unconfined$|builtin$|\\s*\\{)(.+)");
+  private static final Vocabulary HOOK_KEYS =
+      Vocabulary.of("command", "user", "working_dir", "environment").unsupported("privileged");
   private static final String PULL_POLICIES =
       "always|never|missing|if_not_present|build|refresh|daily|weekly|every_\\w+";
   private static final List<String> TEXTS =
-      List.of("platform", "pull_policy", "cgroup", "cpuset", "runtime", "domainname");
+      List.of(
+          "platform", "pull_policy", "cgroup", "cpuset", "runtime", "domainname", "mac_address");
   private static final List<String> SIZES = List.of("shm_size", "mem_reservation");
   private static final List<String> BUILD_TEXTS =
       List.of("dockerfile", "dockerfile_inline", "target", "network");
@@ -70,10 +79,11 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
                 : service);
   }
 
-  Yaml service(String name, Yaml service) {
-    if (isProgram(service)) {
-      return service;
+  Yaml service(String name, Yaml written) {
+    if (isProgram(written)) {
+      return written;
     }
+    Yaml service = SwarmOnlyKeys.relax(written, reading);
     Map<String, Value> keys =
         service instanceof Yaml.Mapping
             ? new Value(reading, service, "services." + name).mapping()
@@ -91,10 +101,13 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
         settings.put("pull_policy", BUILD);
       }
     }
-    String owner = SharedNamespaces.networkOwner(service, reading);
-    if (settings.containsKey(NETWORK_MODE) && !owner.isEmpty()) {
-      rest = SharedNamespaces.dependingOn(rest, owner, service.mark());
+    for (String key : NAMESPACES) {
+      String mode = reading.interpolateQuietly(service, key);
+      if (settings.containsKey(key) && mode.startsWith(SERVICE)) {
+        rest = SharedNamespaces.dependingOn(rest, mode.substring(SERVICE.length()), service.mark());
+      }
     }
+    rest = Tree.withLabel(rest, ComposeProject.CONTAINER_LABEL, "", "deploy", "labels");
     if ("host".equals(settings.get(NETWORK_MODE))) {
       // Compose ignores these ports too. Publishing one would take the container's own port.
       rest = Tree.without(rest, "ports");
@@ -116,12 +129,20 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
               + Value.shorten(text)
               + "' is unknown; write always, never, missing or build");
     } else if (TEXTS.contains(key)
-        || (key.matches("ipc|pid") && text.matches("host|private|shareable"))) {
+        || (key.matches("ipc|pid") && text.matches("host|private|shareable|container:.+"))
+        || (key.equals("ipc") && text.equals("none"))) {
       settings.put(key, value.text());
     } else if (SIZES.contains(key)) {
       settings.put(key, value.bytes());
     } else if (key.equals("cpu_shares")) {
       settings.put(key, value.count(Integer.MAX_VALUE));
+    } else if (key.matches("cpu_quota|cpu_period")) {
+      settings.put(key, value.integer());
+    } else if (key.equals("post_start")) {
+      List<Value> hooks = value.list();
+      for (int i = 0; i < hooks.size(); i++) {
+        hook(hooks.get(i), key + "." + i + ".", settings);
+      }
     } else if (key.equals("tmpfs")) {
       for (String entry : value.textsOrOne()) {
         String[] parts = entry.split(":", 2);
@@ -130,20 +151,58 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
     } else if (key.equals("entrypoint") && isEmpty(value)) {
       settings.put(key, "none");
     } else if (key.equals("security_opt")) {
-      value.texts().forEach(option -> settings.put(key + "." + settings.size(), option));
-    } else if (key.equals(NETWORK_MODE) && !text.startsWith("service:")) {
+      value
+          .list()
+          .forEach(
+              each -> settings.put(key + "." + settings.size(), each.parse(this::securityOption)));
+    } else if (key.equals(NETWORK_MODE) && !text.startsWith(SERVICE)) {
       settings.put(key, value.text());
-    } else if (key.equals(NETWORK_MODE)) {
-      String owner = text.substring("service:".length());
+    } else if (NAMESPACES.contains(key) && text.startsWith(SERVICE)) {
+      String owner = text.substring(SERVICE.length());
       if (!services.containsKey(owner) || isProgram(services.get(owner))) {
         return false;
       }
       String stack = reading.options().stackName();
-      settings.put(key, "service:" + stack + "_" + ComposeProject.serviceName(owner));
+      settings.put(key, SERVICE + stack + "_" + ComposeProject.serviceName(owner));
     } else {
       return false;
     }
     return true;
+  }
+
+  /** Replaces the path of a seccomp profile by the profile, because the engine takes no path. */
+  private String securityOption(String option) {
+    Matcher profile = SECCOMP_FILE.matcher(option);
+    if (!profile.matches()) {
+      return option;
+    }
+    Files files = reading.files();
+    return "seccomp=" + files.text(files.resolve(profile.group(1), reading.variables())).strip();
+  }
+
+  private void hook(Value section, String prefix, Map<String, @Nullable Object> settings) {
+    ComposeFields fields = ComposeFields.of(section, HOOK_KEYS);
+    List<String> words = ContainerReader.words(fields, "command");
+    if (words.isEmpty() || words.get(0).isBlank()) {
+      section.drop(Code.MISSING, "", "the hook has no command; write one, or remove the hook");
+    }
+    for (int i = 0; i < words.size() && !words.get(0).isBlank(); i++) {
+      settings.put(prefix + "command." + i, words.get(i));
+    }
+    List.of("user", "working_dir").forEach(key -> settings.put(prefix + key, fields.text(key)));
+    variables(fields, "environment", prefix, settings);
+  }
+
+  /** Adds the variables under a key. A variable without a value is taken from the environment. */
+  private void variables(
+      ComposeFields fields, String key, String prefix, Map<String, @Nullable Object> settings) {
+    for (Value.Pair variable : fields.has(key) ? fields.at(key).pairs() : List.<Value.Pair>of()) {
+      settings.put(
+          prefix + key + "." + variable.name(),
+          variable.text() != null
+              ? variable.text()
+              : reading.variables(variable.at().mark()).get(variable.name()));
+    }
   }
 
   private static boolean isEmpty(Value value) {
@@ -170,14 +229,7 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
       settings.put("build." + key, fields.bool(key) ? true : null);
     }
     fields.textMap("labels").forEach((name, value) -> settings.put("build.labels." + name, value));
-    for (Value.Pair argument :
-        fields.has("args") ? fields.at("args").pairs() : List.<Value.Pair>of()) {
-      settings.put(
-          "build.args." + argument.name(),
-          argument.text() != null
-              ? argument.text()
-              : reading.variables(argument.at().mark()).get(argument.name()));
-    }
+    variables(fields, "args", "build.", settings);
   }
 
   private Yaml fixedAddresses(String name, Yaml service, Map<String, @Nullable Object> settings) {
@@ -267,23 +319,12 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
    */
   private static Yaml withLabels(
       Yaml node, Map<String, @Nullable Object> settings, String... path) {
-    Yaml written = Tree.get(node, path);
-    Yaml labels = written == null ? Tree.mapping(node.mark()) : written;
     Yaml result = node;
     for (Map.Entry<String, @Nullable Object> setting : settings.entrySet()) {
-      if (setting.getValue() == null) {
-        continue;
+      if (setting.getValue() != null) {
+        String name = EngineLabels.PREFIX + setting.getKey();
+        result = Tree.withLabel(result, name, setting.getValue().toString(), path);
       }
-      String name = EngineLabels.PREFIX + setting.getKey();
-      String value = setting.getValue().toString().replace("$", "$$");
-      if (labels instanceof Yaml.Sequence list) {
-        List<Yaml> items = new ArrayList<>(list.items());
-        items.add(Tree.scalar(node.mark(), name + "=" + value));
-        labels = Tree.sequence(list.mark(), items);
-      } else {
-        labels = Tree.with(labels, Tree.scalar(node.mark(), value), name);
-      }
-      result = Tree.with(node, labels, path);
     }
     return result;
   }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,6 +135,11 @@ final class ProjectTranslation {
         .toList();
   }
 
+  private boolean isEnabled(String name) {
+    Yaml service = services.get(name);
+    return service != null && isEnabled(service);
+  }
+
   private boolean isEnabled(Yaml service) {
     List<String> own = profilesOf(service);
     return own.isEmpty() || profiles.contains("*") || own.stream().anyMatch(profiles::contains);
@@ -217,7 +223,21 @@ final class ProjectTranslation {
       String linked = Tree.text(link).split(":", 2)[0];
       all = Tree.withDefault(all, Tree.mapping(link.mark()), "depends_on", linked);
     }
+    String optional =
+        Tree.entries(Tree.get(all, "depends_on")).entrySet().stream()
+            .filter(entry -> isOptional(entry.getValue()) && isEnabled(entry.getKey()))
+            .map(entry -> ComposeProject.serviceName(entry.getKey()))
+            .map(other -> reading.options().stackName() + "_" + other)
+            .sorted()
+            .collect(Collectors.joining(","));
+    if (!optional.isEmpty()) {
+      all = Tree.withLabel(all, ComposeProject.OPTIONAL_LABEL, optional, "deploy", "labels");
+    }
     return Tree.withEach(all, "depends_on", (other, how) -> dependency(name, other, how));
+  }
+
+  private boolean isOptional(Yaml dependency) {
+    return reading.interpolateQuietly(dependency, "required").equalsIgnoreCase("false");
   }
 
   private @Nullable Yaml dependency(String name, String other, Yaml how) {
@@ -225,7 +245,7 @@ final class ProjectTranslation {
     if (wanted != null && isEnabled(wanted)) {
       return Tree.without(how, "required", "restart");
     }
-    if (!reading.interpolateQuietly(how, "required").equalsIgnoreCase("false")) {
+    if (!isOptional(how)) {
       new Value(reading, how, "services." + name + ".depends_on." + other)
           .fault(
               Code.UNKNOWN_REFERENCE,

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +81,28 @@ final class Tree {
    */
   static Yaml withDefault(Yaml node, Yaml value, String... path) {
     return get(node, path) == null ? with(node, value, path) : node;
+  }
+
+  /**
+   * Returns a copy of {@code node} with a label among those at the given path, which may be a list
+   * or a mapping. No variables are replaced in the value.
+   */
+  static Yaml withLabel(Yaml node, String name, String value, String... path) {
+    String literal = value.replace("$", "$$");
+    Yaml labels = Objects.requireNonNullElse(get(node, path), mapping(node.mark()));
+    if (labels instanceof Yaml.Sequence list) {
+      List<Yaml> items = new ArrayList<>(list.items());
+      items.add(scalar(node.mark(), name + "=" + literal));
+      return with(node, sequence(list.mark(), items), path);
+    }
+    return with(node, with(labels, scalar(node.mark(), literal), name), path);
+  }
+
+  /** Returns a copy of {@code node} without the given keys of the mapping at a path. */
+  static Yaml withoutAt(Yaml node, List<String> path, String... keys) {
+    String[] place = path.toArray(String[]::new);
+    Yaml section = get(node, place);
+    return section == null ? node : with(node, without(section, keys), place);
   }
 
   static Yaml without(Yaml node, String... keys) {

@@ -2,6 +2,7 @@ package io.swarm4j.internal;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,11 @@ public record EngineOptions(
     @Nullable String cgroup,
     @Nullable String runtime,
     @Nullable String ipc,
-    @Nullable String pid) {
+    @Nullable String pid,
+    @Nullable Long cpuQuota,
+    @Nullable Long cpuPeriod,
+    String macAddress,
+    List<Hook> postStart) {
 
   /** Parses the labels of a service. */
   public static EngineOptions of(Map<String, String> serviceLabels) {
@@ -53,7 +58,42 @@ public record EngineOptions(
         values.get("cgroup"),
         values.get("runtime"),
         values.get("ipc"),
-        values.get("pid"));
+        values.get("pid"),
+        labels.has("cpu_quota") ? Long.valueOf(labels.get("cpu_quota")) : null,
+        labels.has("cpu_period") ? Long.valueOf(labels.get("cpu_period")) : null,
+        labels.get("mac_address"),
+        Hook.all(labels.under("post_start")));
+  }
+
+  /** A command of {@code post_start}. */
+  public record Hook(
+      List<String> command, String user, String workingDir, Map<String, String> environment) {
+
+    /** Returns a description without the arguments and variables, which can hold secrets. */
+    @Override
+    public String toString() {
+      return "Hook[" + command.get(0) + "]";
+    }
+
+    private static List<Hook> all(EngineLabels hooks) {
+      return hooks.values().keySet().stream()
+          .filter(key -> key.matches("\\d{1,9}\\.command\\.0"))
+          .map(key -> Integer.valueOf(key.substring(0, key.indexOf('.'))))
+          .sorted()
+          .map(index -> of(hooks.under(index.toString())))
+          .toList();
+    }
+
+    private static Hook of(EngineLabels hook) {
+      EngineLabels words = hook.under("command");
+      return new Hook(
+          IntStream.range(0, words.values().size())
+              .mapToObj(index -> words.get(Integer.toString(index)))
+              .toList(),
+          hook.get("user"),
+          hook.get("working_dir"),
+          hook.under("environment").values());
+    }
   }
 
   /** The {@code build} section of a service. */

@@ -98,6 +98,15 @@ class ContainerTranslationTest {
   }
 
   @Test
+  void aMissingSeccompProfileIsAnErrorWithItsPlace() throws IOException {
+    Path file =
+        write("compose.yml", "services: {db: {image: db, security_opt: [seccomp=absent.json]}}");
+
+    assertThatThrownBy(() -> read(file))
+        .hasMessageContainingAll("services.db.security_opt[0]", "absent.json", "does not exist");
+  }
+
+  @Test
   void anInvalidValueIsReportedWithItsPlace() {
     assertThatThrownBy(
             () -> read(write("compose.yml", "services: {db: {image: db, shm_size: big}}")))

@@ -1,9 +1,13 @@
 package io.swarm4j.model.internal;
 
+import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskHealth;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -48,6 +52,15 @@ public final class ComposeProject {
    */
   public static final String NETWORK_HOST = "SWARM_NETWORK_HOST";
 
+  /** The label of a service that was read to run as a container in a test. It has no value. */
+  public static final String CONTAINER_LABEL = LABEL + ".container";
+
+  /**
+   * The label that lists the dependencies with {@code required: false}. Its value has the names of
+   * those services, separated by commas.
+   */
+  public static final String OPTIONAL_LABEL = LABEL + ".optional";
+
   private static final Pattern LOCALHOST =
       Pattern.compile("(?<![\\w.-])(localhost|127\\.0\\.0\\.1)(?![\\w.-])");
 
@@ -58,6 +71,26 @@ public final class ComposeProject {
   /** Returns whether the service runs with Docker Compose semantics. */
   public static boolean includes(ServiceSpec service) {
     return service.labels().containsKey(LABEL);
+  }
+
+  /** Returns whether the service was read from a compose file to run as a container in a test. */
+  public static boolean isContainer(ServiceSpec service) {
+    return includes(service) && service.labels().containsKey(CONTAINER_LABEL);
+  }
+
+  /** Returns whether a service starts even if the given dependency fails. */
+  public static boolean isOptional(ServiceSpec dependent, Dependency dependency) {
+    String names = dependent.labels().get(OPTIONAL_LABEL);
+    return names != null && List.of(names.split(",", -1)).contains(dependency.service());
+  }
+
+  /** Returns whether a task is unhealthy, and keeps running without ever having been healthy. */
+  public static boolean startsUnhealthy(Task task) {
+    TaskHealth health = task.status().health();
+    return task.state() == TaskState.STARTING
+        && task.isDesiredAlive()
+        && health != null
+        && health.state() == TaskHealth.State.UNHEALTHY;
   }
 
   /**

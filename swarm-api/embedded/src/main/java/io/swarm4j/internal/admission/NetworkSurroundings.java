@@ -1,6 +1,7 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.NodeNetwork;
+import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
@@ -101,7 +102,9 @@ public record NetworkSurroundings(
    * data plane. That data plane cannot block the outbound traffic of tasks.
    */
   public Optional<String> isolationWarning(NetworkSpec spec) {
-    return spec.internal() && !carried.isEmpty()
+    // For the containers of a test, the engine carries the network and isolates it.
+    boolean onEngine = !EngineOptions.OfNetwork.of(spec.labels()).key().isEmpty();
+    return spec.internal() && !carried.isEmpty() && !onEngine
         ? Optional.of(
             "network "
                 + spec.name()

@@ -9,6 +9,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -167,8 +168,32 @@ final class OutcomeWait {
   }
 
   private @Nullable Convergence judge(Convergences present, ServiceId id) {
-    Convergence outcome = present.judge(id);
+    Convergence outcome = judgeInStack(present, id);
     return hasYetToComplete(outcome) ? null : outcome;
+  }
+
+  /** Judges a service. In the wait for a stack, a tolerated failure counts as convergence. */
+  private @Nullable Convergence judgeInStack(Convergences present, ServiceId id) {
+    Convergence outcome = present.judge(id);
+    Service service = present.view().service(id);
+    return deadEnd != null
+            && service != null
+            && !ToleratedFailures.warning(present.view(), service, outcome).isEmpty()
+        ? new Convergence.Converged(service, 0)
+        : outcome;
+  }
+
+  private void reportToleratedFailures(View view) {
+    for (ServiceId id : services) {
+      Service service = view.service(id);
+      if (deadEnd != null && service != null && ComposeProject.includes(service.spec())) {
+        String warning =
+            ToleratedFailures.warning(view, service, convergenceOf(view, id).judge(id));
+        if (!warning.isEmpty()) {
+          ToleratedFailures.report(service, warning);
+        }
+      }
+    }
   }
 
   private boolean hasYetToComplete(@Nullable Convergence outcome) {
@@ -219,6 +244,7 @@ final class OutcomeWait {
     Map<ServiceId, Convergence> outcomes =
         host.state().isLed() ? outcomes(snapshot(host.known())) : null;
     if (outcomes != null) {
+      reportToleratedFailures(host.known());
       result.complete(outcomes);
     } else if (late) {
       onTimeout();
@@ -273,7 +299,7 @@ final class OutcomeWait {
     for (ServiceId id : services) {
       Convergences present = convergenceOf(view, id);
       Convergence outcome =
-          host.state().isLed() ? present.judge(id) : present.leaderless(id, waited);
+          host.state().isLed() ? judgeInStack(present, id) : present.leaderless(id, waited);
       if (hasYetToComplete(outcome) && outcome instanceof Convergence.Converged running) {
         String text = "it still runs, but is expected to complete; check its log, or wait longer";
         Convergence.Problem problem =

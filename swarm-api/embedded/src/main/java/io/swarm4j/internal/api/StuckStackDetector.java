@@ -143,7 +143,8 @@ final class StuckStackDetector {
    *
    * <p>Returns 0 for a job and for a service that has been updated. Also returns 0 for a service
    * that runs containers, unless it belongs to a {@code docker compose} project. Such containers
-   * may be failing only until an external system is up.
+   * may be failing only until an external system is up. For a container of a test, only failed
+   * starts count, because its restart policy may be its way to wait for another service.
    */
   private int crashes(View view, Service service) {
     if (service.updateStatus() != null
@@ -153,7 +154,12 @@ final class StuckStackDetector {
       return 0;
     }
     Map<Object, Integer> bySlot = new HashMap<>();
-    failures(view, service).forEach(task -> bySlot.merge(task.slot(), 1, Integer::sum));
+    boolean mayExit =
+        ComposeProject.isContainer(service.spec())
+            && support(view, service) != ImageSupport.REGISTERED;
+    failures(view, service).stream()
+        .filter(task -> !mayExit || task.status().container() == null)
+        .forEach(task -> bySlot.merge(task.slot(), 1, Integer::sum));
     return bySlot.values().stream().max(Integer::compare).orElse(0);
   }
 

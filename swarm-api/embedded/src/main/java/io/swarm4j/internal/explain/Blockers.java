@@ -6,11 +6,13 @@ import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.orchestrator.DependencyGate;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.ServiceWrites;
@@ -60,7 +62,7 @@ final class Blockers {
     for (Dependency dependency : service.spec().task().dependsOn()) {
       View own = view.in(service.scope());
       Service other = own.serviceNamed(dependency.service());
-      if (other == null) {
+      if (other == null || ComposeProject.isOptional(service.spec(), dependency)) {
         continue;
       }
       String direct = cause.apply(view, other);
@@ -88,6 +90,10 @@ final class Blockers {
     }
     if (ServiceWrites.hasFailed(service)) {
       return "its update is paused";
+    }
+    if (service.spec().task().effectiveRestart().condition() == RestartCondition.NONE
+        && view.tasksOf(service.id()).stream().anyMatch(ComposeProject::startsUnhealthy)) {
+      return "it is unhealthy";
     }
     if (!service.spec().mode().isJob()
         && !TaskTally.isChanging(view, service)
