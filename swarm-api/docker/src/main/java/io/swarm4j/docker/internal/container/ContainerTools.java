@@ -1,6 +1,9 @@
 package io.swarm4j.docker.internal.container;
 
 import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.ExecSpec;
+import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.agent.Interaction;
 import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.docker.RegistryCredentials;
 import io.swarm4j.docker.internal.client.EngineConnection;
@@ -57,6 +60,11 @@ public final class ContainerTools implements AutoCloseable {
 
   public EngineContainers onEngine() {
     return new EngineContainers(engine);
+  }
+
+  /** Starts a command in a running container. */
+  public Interaction exec(String container, ExecSpec command, ExecStreams streams) {
+    return EngineCommand.start(engine, work, container, command, streams);
   }
 
   /** Returns the loop that orders the lifecycle steps. */

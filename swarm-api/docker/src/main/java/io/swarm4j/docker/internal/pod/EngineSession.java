@@ -23,8 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -54,6 +56,8 @@ final class EngineSession implements AutoCloseable {
 
   /** How long an anchor that has not started yet counts as alive. */
   private static final Duration MAX_START = Duration.ofMinutes(5);
+
+  private static final int MAX_LABEL = 63;
 
   private final ContainerTools tools;
   private final EngineConnection engine;
@@ -109,9 +113,29 @@ final class EngineSession implements AutoCloseable {
     return Map.of(LABEL, id);
   }
 
-  /** Returns the name that a network, volume or helper has on the engine. */
+  /**
+   * Returns the name that a network, volume or helper has on the engine. The engine answers a
+   * reverse lookup with the names of the helper and its network, so they must fit into DNS labels.
+   */
   String name(String inSwarm) {
-    return "swarm4j-" + id + "-" + inSwarm.replaceAll("[^\\w.-]", "_");
+    return shortened("swarm4j-" + id + "-" + inSwarm.replaceAll("[^\\w.-]", "_"));
+  }
+
+  /** Replaces the end of a name that is too long for a DNS label by a hash of the whole name. */
+  static String shortened(String name) {
+    if (name.length() <= MAX_LABEL) {
+      return name;
+    }
+    String hash = "-" + UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).toString().substring(24);
+    return name.substring(0, MAX_LABEL - hash.length()) + hash;
+  }
+
+  /** Returns the id of a running container of a service, or an empty result if there is none. */
+  Optional<String> runningContainer(String service) {
+    return list("/containers/json?", LABEL + "=" + id).stream()
+        .filter(each -> each.at("/Labels/com.docker.swarm.service.name").asText().equals(service))
+        .map(each -> each.path("Id").asText())
+        .findFirst();
   }
 
   /** Returns the command that creates a helper container of this session. */

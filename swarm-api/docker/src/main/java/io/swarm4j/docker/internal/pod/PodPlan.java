@@ -6,7 +6,9 @@ import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Device;
 import com.github.dockerjava.api.model.HostConfig;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.compose.Stack;
 import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerPlan;
 import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.LogRotation;
@@ -22,9 +24,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Translates a task's spec into the requests that create the two containers of its {@link Pod}. The
@@ -56,6 +60,12 @@ record PodPlan(TaskContext task, EngineOptions settings) {
         : "";
   }
 
+  /** Returns whether the task joins the process or IPC namespace of another service. */
+  boolean joinsProcesses() {
+    return Stream.of(settings.ipc(), settings.pid())
+        .anyMatch(mode -> mode != null && mode.startsWith(SERVICE_MODE));
+  }
+
   boolean needsHelper() {
     return !networkMode().matches("none|(service|container):.*");
   }
@@ -74,7 +84,8 @@ record PodPlan(TaskContext task, EngineOptions settings) {
   String hostname() {
     boolean chosen = task.service().task().container().hostname() != null;
     return ContainerHostName.of(
-        chosen ? task.hostname() : task.hostname().replace('_', '-'), chosen);
+        chosen ? task.hostname() : EngineSession.shortened(task.hostname().replace('_', '-')),
+        chosen);
   }
 
   /** Returns the task's places on the engine's networks, and creates the networks if necessary. */
@@ -88,6 +99,7 @@ record PodPlan(TaskContext task, EngineOptions settings) {
       Network network = view.network(attachment.network());
       if (network != null && !network.spec().ingress()) {
         Set<String> names = new LinkedHashSet<>(List.of(task.name(), hostname()));
+        nameInCompose().ifPresent(names::add);
         for (String name : serviceNames(service, attachment.aliases())) {
           names.addAll(List.of(name, "tasks." + name, task.task().slot() + "." + name));
         }
@@ -97,6 +109,9 @@ record PodPlan(TaskContext task, EngineOptions settings) {
         if (!fixed.isEmpty()) {
           place.withIpamConfig(new ContainerNetwork.Ipam().withIpv4Address(fixed));
         }
+        if (endpoints.isEmpty() && !settings.macAddress().isEmpty()) {
+          place.withMacAddress(settings.macAddress());
+        }
         endpoints.put(session.network(network), place);
       }
     }
@@ -104,6 +119,16 @@ record PodPlan(TaskContext task, EngineOptions settings) {
       endpoints.put(session.defaultNetwork(task.task().scope()), new ContainerNetwork());
     }
     return endpoints;
+  }
+
+  /** Returns the name that Compose gives the container, by which other containers can reach it. */
+  private Optional<String> nameInCompose() {
+    String service = task.service().name();
+    return Optional.ofNullable(task.service().labels().get(Stack.NAMESPACE_LABEL))
+        .filter(stack -> service.startsWith(stack + "_"))
+        .map(
+            stack ->
+                stack + "-" + service.substring(stack.length() + 1) + "-" + task.task().slot());
   }
 
   static List<String> serviceNames(String service, List<String> aliases) {
@@ -131,14 +156,33 @@ record PodPlan(TaskContext task, EngineOptions settings) {
     Map<String, String> labels = new LinkedHashMap<>(Objects.requireNonNull(command.getLabels()));
     labels.putAll(session.labels());
     HostConfig config = Objects.requireNonNull(command.withLabels(labels).getHostConfig());
-    applySettings(config);
+    applySettings(config, session);
     if (settings.clearsEntrypoint()) {
       command.withEntrypoint(""); // This removes the entrypoint of the image.
     }
     return command;
   }
 
-  private void applySettings(HostConfig config) {
+  /** Replaces {@code service:NAME} in the value of {@code ipc} or {@code pid} by a container. */
+  private static @Nullable String namespace(
+      String key, @Nullable String mode, EngineSession session) {
+    if (mode == null || !mode.startsWith(SERVICE_MODE)) {
+      return mode;
+    }
+    String service = mode.substring(SERVICE_MODE.length());
+    return "container:"
+        + session
+            .runningContainer(service)
+            .orElseThrow(
+                () ->
+                    EngineFailures.startFailed(
+                        key
+                            + " names the service "
+                            + service
+                            + ", which has no running container; name a service that keeps running"));
+  }
+
+  private void applySettings(HostConfig config, EngineSession session) {
     config
         .withTmpFs(settings.tmpfs())
         .withShmSize(settings.shmSize())
@@ -146,8 +190,10 @@ record PodPlan(TaskContext task, EngineOptions settings) {
         .withCpusetCpus(settings.cpuset())
         .withCgroupnsMode(settings.cgroup())
         .withRuntime(settings.runtime())
-        .withIpcMode(settings.ipc())
-        .withPidMode(settings.pid());
+        .withCpuQuota(settings.cpuQuota())
+        .withCpuPeriod(settings.cpuPeriod())
+        .withIpcMode(namespace("ipc", settings.ipc(), session))
+        .withPidMode(namespace("pid", settings.pid(), session));
     if (settings.memReservation() != null) {
       config.withMemoryReservation(settings.memReservation());
     }
@@ -182,6 +228,9 @@ record PodPlan(TaskContext task, EngineOptions settings) {
       config.withCapAdd(Capability.NET_ADMIN).withDevices(Device.parse("/dev/net/tun"));
     }
     config.withSysctls(sysctls);
+    if (!settings.macAddress().isEmpty()) {
+      helper.withMacAddress(settings.macAddress()); // Older engines ignore that of an endpoint.
+    }
     return helper.withHostName(hostname()).withDomainName(settings.domainname());
   }
 

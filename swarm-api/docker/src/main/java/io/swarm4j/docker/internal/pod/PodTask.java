@@ -23,6 +23,7 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.history.Step;
@@ -78,6 +79,7 @@ final class PodTask extends EngineTask {
   private volatile boolean awaitsPorts = true;
   private volatile boolean isEarly = true;
   private volatile boolean erasesDisk;
+  private volatile boolean hasRunHooks;
   private boolean paused;
 
   // The part of the container's log that belongs to this task, by the engine's clock.
@@ -117,7 +119,7 @@ final class PodTask extends EngineTask {
         context.scope() == null
             ? parts.images().of(context.service())
             : tools.images().ensure(context, progress -> {}, cancel -> {});
-    if (parts.pods().isFirstOfSlot(context)) {
+    if (parts.pods().isFirstOfSlot(context) && !PodPlan.of(context).joinsProcesses()) {
       claim();
     }
   }
@@ -136,8 +138,12 @@ final class PodTask extends EngineTask {
     return claimed;
   }
 
-  /** Divides the log between this task and the task whose container it restarts. */
+  /**
+   * Takes over from the task whose container this task restarts. The two divide the log, and hooks
+   * that have succeeded are not repeated, as when an engine restarts a container.
+   */
   void succeed(@Nullable PodTask predecessor) {
+    hasRunHooks = predecessor != null && predecessor.hasRunHooks;
     Instant now = new ImageStore(tools.engine()).clock().orElse(null);
     if (predecessor != null && now != null) {
       predecessor.logUntil = now;
@@ -170,9 +176,32 @@ final class PodTask extends EngineTask {
       // A container whose helper has gone has no network, so it is replaced.
       Callbacks.thenAccept(namespace.helper().ended(), why -> forceToEnd());
     }
+    if (!hasRunHooks) {
+      runHooks(own);
+    }
     loop().schedule(untilFirstCheckOfEngine(), () -> isEarly = false);
     loop().schedule(PORT_TIMEOUT, () -> awaitsPorts = false);
     return new ContainerStatus(own.container(), 0, null, List.copyOf(declaredPorts()), null);
+  }
+
+  /** Runs the commands of {@code post_start}, and kills the container if one of them fails. */
+  private void runHooks(Pod own) throws InterruptedException {
+    try {
+      hasRunHooks =
+          new StartHooks(tools, own.container(), this::isWanted)
+              .run(PodPlan.of(context).settings().postStart());
+    } catch (RuntimeException failure) {
+      forceToEnd();
+      if (!released.await(tools.engine().answerLimit().toMillis(), TimeUnit.MILLISECONDS)) {
+        LOG.warn("task={} could not be killed after its hook had failed", context.name());
+      }
+      throw failure;
+    }
+  }
+
+  private boolean isWanted() {
+    Task known = parts.views().get().task(task());
+    return !parts.pods().isClosing() && known != null && known.isDesiredAlive();
   }
 
   private void loseDiskAtExit(boolean loses) {

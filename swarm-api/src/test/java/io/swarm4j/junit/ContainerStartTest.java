@@ -1,0 +1,147 @@
+package io.swarm4j.junit;
+
+import static io.swarm4j.junit.TestEngine.shell;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.compose.ComposeFile;
+import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.compose.Stack;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.store.View;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks how the containers of a compose file start and restart on a real engine. */
+@Tag("integration")
+@Timeout(300)
+class ContainerStartTest {
+  @RegisterExtension static final TestEngine ENGINE = new TestEngine();
+
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final String IDLE =
+      "x-idle: &idle {image: '${BASE}', command: sleep 1000, stop_signal: SIGKILL}\n";
+
+  @TempDir Path folder;
+
+  private Swarm deploy(String name, String file) {
+    ComposeOptions options =
+        ComposeOptions.builder(name)
+            .containers(true)
+            .environment(Map.of("BASE", ENGINE.image(), "EMPTY", folder.toString()))
+            .build();
+    Stack stack = ComposeFile.read("compose.yml", IDLE + file, options);
+    Swarm swarm = Swarm.builder().containers(stack).faults(true).start();
+    swarm.stacks().deploy(stack);
+    return swarm;
+  }
+
+  @Test
+  void anImageThatCannotBePulledAgainIsBuiltOrUsedAsItIs() {
+    ENGINE.host().docker("tag", ENGINE.image(), "127.0.0.1:1/present");
+    String file =
+        """
+        services:
+          old: {<<: *idle, image: "127.0.0.1:1/present", pull_policy: every_0s}
+          new:
+            <<: *idle
+            image: 127.0.0.1:1/absent
+            pull_policy: always
+            build: {context: "${EMPTY}", dockerfile_inline: "FROM ${BASE}"}
+        """;
+    try (Swarm swarm = deploy("shop", file)) {
+      swarm.stacks().awaitConverged("shop", LIMIT);
+
+      assertThat(shell(swarm, "shop_old.1", "echo up") + shell(swarm, "shop_new.1", "echo up"))
+          .isEqualTo("upup");
+    }
+  }
+
+  @Test
+  void aFailedHookFailsItsServiceAndHoldsBackTheDependents() {
+    String file =
+        """
+        services:
+          db: {<<: *idle, post_start: [{command: "sh -c 'echo no schema; exit 3'"}]}
+          app: {<<: *idle, depends_on: [db]}
+        """;
+    try (Swarm swarm = deploy("shop", file)) {
+      assertThatThrownBy(() -> swarm.stacks().awaitConverged("shop", LIMIT))
+          .hasMessageContaining("post_start[0] failed (exit code 3: no schema)");
+
+      assertThat(swarm.services().tasks("shop_app"))
+          .allMatch(task -> task.state().isBefore(TaskState.STARTING));
+    }
+  }
+
+  @Test
+  void aContainerThatIsKilledInAPartitionStaysUpWhileUnhealthyAndRecovers() {
+    String file =
+        """
+        services:
+          db: {<<: *idle, command: httpd -f}
+          app:
+            <<: *idle
+            restart: always
+            depends_on: [db]
+            healthcheck: {test: nc -w 1 db 80 < /dev/null, interval: 500ms, retries: 1}
+        """;
+    try (Swarm swarm = deploy("shop", file)) {
+      swarm.stacks().awaitConverged("shop", LIMIT);
+      assertThat(swarm.await(view -> app(view).state() == TaskState.RUNNING, LIMIT)).isTrue();
+      TaskId restarted;
+      try (var cut = swarm.faults().between("app", "db").partition()) {
+        swarm.faults().kill("app");
+        assertThat(swarm.await(view -> ComposeProject.startsUnhealthy(app(view)), LIMIT)).isTrue();
+        restarted = app(swarm.view()).id();
+      }
+
+      swarm.stacks().awaitConverged("shop", LIMIT);
+
+      assertThat(app(swarm.view()))
+          .returns(restarted, Task::id)
+          .returns(TaskState.RUNNING, Task::state);
+    }
+  }
+
+  /** Returns the newest task of the service {@code app}. */
+  private static Task app(View view) {
+    return view.tasksOf(view.serviceNamed("shop_app").id()).stream()
+        .max(Comparator.comparingLong(Task::generation))
+        .orElseThrow();
+  }
+
+  @Test
+  void aContainerWithALongNameHasAReverseEntryAndRunsItsHookOnce() {
+    String stack = "a-folder-that-the-build-server-has-named";
+    String file =
+        """
+        services:
+          notification-dispatch:
+            <<: *idle
+            restart: always
+            post_start: [{command: "sh -c 'echo hook >> /hooks'"}]
+        """;
+    String task = stack + "_notification-dispatch.1";
+    try (Swarm swarm = deploy(stack, file)) {
+      swarm.stacks().awaitConverged(stack, LIMIT);
+      assertThat(shell(swarm, task, "nslookup $(hostname -i) 127.0.0.11")).contains("name =");
+
+      swarm.faults().kill("notification-dispatch");
+      swarm.stacks().awaitConverged(stack, LIMIT);
+
+      assertThat(shell(swarm, task, "cat /hooks")).isEqualTo("hook");
+    }
+  }
+}
