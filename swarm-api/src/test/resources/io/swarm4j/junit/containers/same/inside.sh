@@ -1,0 +1,18 @@
+# Prints what a container sees of itself. Each line has a name and a value.
+show() { echo "$1=$(sh -c "$2" 2> /dev/null | tr '\n' ' ')"; }
+show id 'id'
+show directory 'pwd'
+show domain 'cat /proc/sys/kernel/domainname'
+show resolver 'grep -v "^#" /etc/resolv.conf | sort'
+show nameservers 'grep ExtServers /etc/resolv.conf | grep -o 127.0.0.9'
+show hosts 'grep fixed.test /etc/hosts'
+show sysctls 'cat /proc/sys/net/core/somaxconn /proc/sys/kernel/msgmax'
+show privileges 'grep -E "^(CapBnd|NoNewPrivs|Seccomp):" /proc/self/status'
+show interfaces 'ip -o -4 address | wc -l'
+show fixed-address 'ip -o -4 address | grep -o "192.168.78.9/24"'
+show fixed-mac 'ip -o link | grep -o 02:42:ac:11:00:77'
+show gateway 'ip route | grep -c default'
+show first-process 'tr "\0" " " < /proc/1/cmdline'
+show hostname 'hostname | grep primary'
+show mounts 'grep -E " /(tmp|data|part|scratch|outer|dev/shm) " /proc/mounts | cut -d" " -f2-4 | sort'
+show files 'cat /tmp/hooked /data/seed /data/hooked /run/secrets/token /motto /built; stat -c %a /built.env'

@@ -1,0 +1,9 @@
+services:
+  seed:
+    image: localhost/same-base
+    labels: {role: seed}
+    command: [sh, -c, "echo seeded > /data/seed"]
+    network_mode: none
+    volumes: ["data:/data"]
+volumes:
+  data:
