@@ -52,6 +52,7 @@ final class KafkaAddresses {
   private volatile boolean isKafka;
   private boolean hasBegun;
   private boolean advertises;
+  private byte[] heldBack = new byte[0];
 
   /**
    * Takes the port at which the test reaches a broker, for each port that a broker may advertise.
@@ -87,7 +88,7 @@ final class KafkaAddresses {
   /** Examines data from the client. Must be called by one thread. */
   void sent(ByteBuffer data) {
     if (!replacements.isEmpty() && (isKafka || !hasBegun)) {
-      requests.split(data, this::requested, body -> {});
+      requests.split(data, this::requested, (at, count, complete) -> {});
     }
   }
 
@@ -104,23 +105,47 @@ final class KafkaAddresses {
     }
   }
 
-  /** Replaces the ports in data from the broker. */
-  void received(ByteBuffer data) {
-    if (isKafka) {
-      responses.split(
-          data, header -> advertises = awaited.remove(header.getInt(4)), this::replacePorts);
+  /**
+   * Replaces the ports in data from the broker, and returns the data to pass on. The last bytes of
+   * an incomplete list of brokers are held back until the next call, because an address can be
+   * split between two calls.
+   */
+  ByteBuffer received(ByteBuffer data) {
+    if (!isKafka) {
+      return data;
     }
+    int held = heldBack.length;
+    ByteBuffer all =
+        held == 0 ? data : ByteBuffer.allocate(held + data.limit()).put(heldBack).put(data).flip();
+    heldBack = new byte[0];
+    responses.split(
+        all.slice(held, all.limit() - held),
+        header -> advertises = awaited.remove(header.getInt(4)),
+        (at, count, complete) -> {
+          if (advertises) {
+            int start = at == 0 ? 0 : held + at;
+            int end = held + at + count;
+            replacePorts(all.slice(start, end - start));
+            if (!complete) {
+              heldBack = new byte[Math.min(end - start, HOST_BYTES + Integer.BYTES - 1)];
+              all.get(end - heldBack.length, heldBack).limit(end - heldBack.length);
+            }
+          }
+        });
+    return all;
   }
 
   private void replacePorts(ByteBuffer data) {
-    if (!advertises) {
-      return;
-    }
     for (int port = HOST_BYTES; port + Integer.BYTES <= data.limit(); port++) {
       if (data.getShort(port) == 0 && HOSTS.contains(data.slice(port - HOST_BYTES, HOST_BYTES))) {
         data.putInt(port, replacements.getOrDefault(data.getInt(port), data.getInt(port)));
       }
     }
+  }
+
+  private interface BodyParts {
+    /** Receives the position and length of a part, and whether it completes its message. */
+    void accept(int at, int count, boolean complete);
   }
 
   /** Divides one direction of a connection into messages, each of which begins with its size. */
@@ -132,12 +157,12 @@ final class KafkaAddresses {
       header = ByteBuffer.allocate(headerBytes);
     }
 
-    void split(ByteBuffer data, Consumer<ByteBuffer> onHeader, Consumer<ByteBuffer> onPartOfBody) {
+    void split(ByteBuffer data, Consumer<ByteBuffer> onHeader, BodyParts onPartOfBody) {
       int at = 0;
       while (at < data.limit()) {
         if (bodyLeft > 0) {
           int count = (int) Math.min(bodyLeft, data.limit() - at);
-          onPartOfBody.accept(data.slice(at, count));
+          onPartOfBody.accept(at, count, count == bodyLeft);
           at += count;
           bodyLeft -= count;
         } else if (header.put(data.get(at++)).position() >= Integer.BYTES) {

@@ -75,9 +75,9 @@ final class Tunnel {
         return false;
       } else if (event.type() == Type.DATA) {
         int count = event.payload().remaining();
-        addresses.received(event.payload());
-        while (event.payload().hasRemaining()) {
-          local.write(event.payload());
+        ByteBuffer data = addresses.received(event.payload());
+        while (data.hasRemaining()) {
+          local.write(data);
         }
         channel.send(Frame.of(Type.CREDIT, id, Integer.toString(count)));
       } else {

@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -44,5 +47,34 @@ class KafkaAddressesTest {
     connection.received(responses.slice(10, responses.limit() - 10));
 
     assertThat(responses.getInt(responses.limit() - 4)).isEqualTo(expected);
+  }
+
+  @Test
+  void anAddressIsReplacedWhereverTheResponsesAreSplit() {
+    byte[] responses = responses(9092);
+    for (int size = 1; size <= responses.length; size++) {
+      KafkaAddresses connection = new KafkaAddresses(Map.of(9092, 41000, 41000, 42000));
+      connection.sent(ByteBuffer.wrap(HexFormat.of().parseHex(KAFKA + METADATA + LATER_METADATA)));
+      ByteBuffer passed = ByteBuffer.allocate(responses.length);
+
+      for (int at = 0; at < responses.length; at += size) {
+        byte[] piece = Arrays.copyOfRange(responses, at, Math.min(responses.length, at + size));
+        passed.put(connection.received(ByteBuffer.wrap(piece)));
+      }
+
+      assertThat(passed.array()).as("in pieces of %d bytes", size).isEqualTo(responses(41000));
+    }
+  }
+
+  /** Returns two lists of two brokers each, and then a response that must keep its port. */
+  private static byte[] responses(int port) {
+    ByteBuffer all = ByteBuffer.allocate(3 * 34);
+    for (int id = 2; id <= 4; id++) {
+      all.putInt(30).putInt(id);
+      for (String host : List.of("localhost", "127.0.0.1")) {
+        all.put(host.getBytes(US_ASCII)).putInt(id < 4 ? port : 9092);
+      }
+    }
+    return all.array();
   }
 }
