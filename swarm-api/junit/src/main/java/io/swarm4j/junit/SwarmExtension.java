@@ -66,7 +66,10 @@ public final class SwarmExtension
   /**
    * Starts the swarm of a class before the callbacks of other extensions, which may start an
    * application. JUnit runs callbacks in the order of the annotations, but evaluates all conditions
-   * before them. This method never disables a test.
+   * before them.
+   *
+   * <p>JUnit finds a method with both {@code @Test} and {@code @SwarmTest} twice. This method
+   * disables the plain test, which would have no swarm, and never disables any other test.
    *
    * @since 0.6.0
    */
@@ -74,8 +77,18 @@ public final class SwarmExtension
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
     if (context.getTestMethod().isEmpty()) {
       annotation(context).ifPresent(test -> startFirst(test, context));
+    } else if (annotation(context).isPresent() && isPlainTest(context)) {
+      return ConditionEvaluationResult.disabled(
+          "the method runs as a @SwarmTest; remove its annotation @Test");
     }
     return ConditionEvaluationResult.enabled("@SwarmTest skips no tests");
+  }
+
+  private static boolean isPlainTest(ExtensionContext context) {
+    return context
+        .getParent()
+        .filter(parent -> context.getUniqueId().startsWith(parent.getUniqueId() + "/[method:"))
+        .isPresent();
   }
 
   private static void startFirst(SwarmTest test, ExtensionContext context) {

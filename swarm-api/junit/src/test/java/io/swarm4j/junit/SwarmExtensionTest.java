@@ -84,6 +84,21 @@ class SwarmExtensionTest {
     assertThat(failures.get(0).getSuppressed()[0]).hasMessageContaining("-Dswarm4j.seed=77");
   }
 
+  @Test
+  void aMethodThatIsAlsoAPlainTestRunsOnceWithItsSwarm() {
+    assertThat(run(builder -> builder.selectors(selectClass(AnnotatedTwice.class))))
+        .singleElement()
+        .satisfies(failure -> assertThat(failure).hasMessage("the swarm has 3 nodes"));
+  }
+
+  static final class AnnotatedTwice {
+    @Test
+    @SwarmTest
+    void reports(Swarm swarm) {
+      throw new AssertionError("the swarm has " + swarm.nodes().list().size() + " nodes");
+    }
+  }
+
   private static List<Throwable> run(
       java.util.function.UnaryOperator<LauncherDiscoveryRequestBuilder> tests) {
     List<Throwable> failures = new ArrayList<>();
