@@ -222,6 +222,8 @@ record PodPlan(TaskContext task, EngineOptions settings) {
             .withDnsSearch(ofTask.getDnsSearch())
             .withDnsOptions(ofTask.getDnsOptions());
     if (diverts) {
+      // The kernel would not forward a packet to the tun device if it had found its socket early.
+      sysctls.put("net.ipv4.ip_early_demux", "0");
       // A delayed packet can arrive on the tun device after the route for its sender is gone.
       sysctls.put("net.ipv4.conf.all.rp_filter", "0");
       sysctls.put("net.ipv4.conf.default.rp_filter", "0");
