@@ -12,7 +12,9 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.TrafficShares;
 import io.swarm4j.network.endpoint.ServiceFrontend.Backend;
 import io.swarm4j.network.endpoint.ServiceFrontend.Kind;
@@ -37,6 +39,10 @@ final class ServiceFrontends {
   private final long allocatedFor;
 
   private final List<Task> serving;
+
+  /** The tasks behind the published ports. */
+  private final List<Task> published;
+
   private final List<ServiceFrontend> found = new ArrayList<>();
 
   private ServiceFrontends(Service service, Collection<Task> tasks, @Nullable NetworkId ingress) {
@@ -45,6 +51,12 @@ final class ServiceFrontends {
     this.allocatedFor = service.stable().specVersion();
     this.serving =
         tasks.stream().filter(task -> serves(task) && !service.withholdsTraffic(task)).toList();
+    this.published =
+        serving.isEmpty() && ignoresHealth(service)
+            ? tasks.stream()
+                .filter(task -> awaitsHealth(task) && !service.withholdsTraffic(task))
+                .toList()
+            : serving;
   }
 
   static List<ServiceFrontend> of(
@@ -67,9 +79,28 @@ final class ServiceFrontends {
     return task.status().isReady() && task.isDesiredAlive() && task.nodeId() != null;
   }
 
+  /**
+   * Checks whether the published ports of a service lead to unhealthy tasks if it has no others.
+   * Under Compose, a published port works whatever the health check says.
+   */
+  private static boolean ignoresHealth(Service service) {
+    return ComposeProject.includes(service.spec())
+        && service.spec().task().container().probes() == null;
+  }
+
+  /** Returns whether a task of the user-space data plane has started, but is not healthy yet. */
+  static boolean awaitsHealth(Task task) {
+    return task.state() == TaskState.STARTING
+        && task.status().container() != null
+        && task.isDesiredAlive()
+        && task.nodeId() != null
+        && !task.attachments().isEmpty()
+        && task.attachments().get(0).address().toInetAddress().isLoopbackAddress();
+  }
+
   private void addPublished(PortSpec port) {
     List<Backend> backends = new ArrayList<>();
-    for (Task task : serving) {
+    for (Task task : published) {
       int target = target(task, port);
       Ip address = publishedAddress(task);
       if (target != 0 && address != null) {
