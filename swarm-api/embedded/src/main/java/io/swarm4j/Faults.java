@@ -43,7 +43,8 @@ public interface Faults {
   /**
    * The name that stands for all clients outside the swarm, such as an application in the test's
    * JVM. It matches every connection to a published port on any node, unless a task has opened the
-   * connection.
+   * connection. It also matches the traffic between the test's machine, or the engine's host, and
+   * the own address of a {@linkplain Swarm.Builder#containers container}.
    *
    * <pre>{@code
    * try (var cut = swarm.faults().between(Faults.APPLICATION, "postgres").partition()) {
@@ -51,7 +52,8 @@ public interface Faults {
    * }
    * }</pre>
    *
-   * <p>The other side of the fault must publish a port. Otherwise the fault is refused.
+   * <p>The other side of the fault must publish a port or be a container. Otherwise the fault is
+   * refused.
    *
    * @since 0.5.0
    */
@@ -144,6 +146,31 @@ public interface Faults {
   Active kill(String name);
 
   /**
+   * Kills the running tasks of a slot or service, and keeps them down until the fault ends. The
+   * tasks then start again with their files, whatever their restart policy says.
+   *
+   * <pre>{@code
+   * try (var down = faults.outage("postgres")) {
+   *   // Connections to PostgreSQL are refused.
+   * }
+   * swarm.services().awaitConverged("shop_postgres", Duration.ofMinutes(1));
+   * }</pre>
+   *
+   * <p>While all slots of a service are down, its published ports refuse connections.
+   *
+   * @param name the name of the service or slot
+   * @return the fault; closing it lets the tasks start, and does not wait until they are ready
+   * @throws io.swarm4j.model.ConflictException if no task runs, if the service is a job, or if a
+   *     task would lose its files. Programs and containers of a test keep their files if their
+   *     compose file has Compose's meaning
+   * @throws io.swarm4j.model.InvalidSpecException if the name is that of a node
+   * @since 0.7.0
+   */
+  default Active outage(String name) {
+    throw new UnsupportedOperationException("outage");
+  }
+
+  /**
    * Kills the running tasks of a slot or service and erases their files, so that their successors
    * start with an empty disk. That includes the content of the named volumes that the tasks can
    * write to, even if other services share them. Bind mounts are never touched.
@@ -213,7 +240,7 @@ public interface Faults {
   /**
    * Returns a message for each network fault that has ended without affecting any connection. This
    * usually means that the test has named the wrong nodes or services as the fault's two sides. The
-   * messages are also logged as warnings.
+   * messages are also logged as warnings, and printed to standard error.
    *
    * @return the messages, oldest first
    * @since 0.5.0

@@ -78,6 +78,11 @@ public abstract class NetworkFaultsContract {
   /** Returns the server's end of the next connection to {@link #HANDED_OVER}. */
   protected abstract Socket handedOver() throws Exception;
 
+  /** Returns whether the tasks are containers, which a test can reach without a published port. */
+  protected boolean runsContainers() {
+    return false;
+  }
+
   @BeforeAll
   protected void startSwarm() {
     swarm =
@@ -314,7 +319,7 @@ public abstract class NetworkFaultsContract {
         assertThat(outside.getInputStream().read()).isEqualTo(7);
       }
     }
-    assertThat(faults.warnings()).noneMatch(text -> text.contains("@application"));
+    assertThat(faults.warnings()).noneMatch(text -> text.contains("@application and echo"));
   }
 
   private static int echoed(Socket socket) throws IOException {
@@ -324,8 +329,15 @@ public abstract class NetworkFaultsContract {
 
   @Test
   protected void aFaultThatCannotHaveAnEffectIsRefusedOrReported() {
-    assertThatThrownBy(() -> faults.between(Faults.APPLICATION, "client").partition())
-        .hasMessageContaining("publish a port of the other side");
+    Faults.Link unpublished = faults.between(Faults.APPLICATION, "client");
+    if (runsContainers()) {
+      unpublished.partition().close();
+      assertThat(faults.warnings())
+          .anyMatch(text -> text.contains("@application and client has affected no connection"));
+    } else {
+      assertThatThrownBy(unpublished::partition)
+          .hasMessageContaining("publish a port of the other side");
+    }
     assertThatThrownBy(() -> faults.kill(Faults.APPLICATION))
         .hasMessageContaining("only network faults");
 

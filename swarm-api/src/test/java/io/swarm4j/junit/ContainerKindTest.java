@@ -13,8 +13,10 @@ import com.sun.net.httpserver.HttpServer;
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ServiceSpec;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -144,6 +146,15 @@ class ContainerKindTest {
     assertThat(shell(swarm, "modes_none.1", "ip -o -4 address").lines()).hasSize(1);
 
     assertThatThrownBy(() -> faults.isolation("host")).hasMessageContaining("task modes_host.1");
+
+    PrintStream original = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(printed, true, UTF_8));
+    try (var cut = faults.between(Faults.APPLICATION, "host").partition()) {
+      assertThat(printed.toString(UTF_8)).contains("direct connections", "remove network_mode");
+    } finally {
+      System.setErr(original);
+    }
   }
 
   /** The tests that the methods below run on a compose file of their own. */

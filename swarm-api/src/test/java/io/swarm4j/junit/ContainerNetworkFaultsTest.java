@@ -39,6 +39,11 @@ class ContainerNetworkFaultsTest extends NetworkFaultsContract {
   }
 
   @Override
+  protected boolean runsContainers() {
+    return true;
+  }
+
+  @Override
   protected ServiceSpec echo(String name) {
     return client(name);
   }

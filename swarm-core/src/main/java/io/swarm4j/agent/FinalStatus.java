@@ -5,6 +5,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.internal.Failures;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,10 @@ final class FinalStatus {
    * exit code 0 without a start failure, and {@code FAILED} otherwise.
    */
   static TaskStatus exited(TaskStatus last, Instant now, Exit exit) {
+    if (TaskEnds.OUTAGE.equals(exit.reason())) {
+      // A task that was shut down is replaced whatever its restart policy says.
+      return of(last, now, TaskState.SHUTDOWN, "shutdown", "", exit.reason());
+    }
     if (exit.code() != 0) {
       String detail = exit.outOfMemory() ? "out of memory" : exit.message();
       String err =

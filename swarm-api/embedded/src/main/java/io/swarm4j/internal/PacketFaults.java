@@ -6,12 +6,13 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Applies injected network faults to the IP packets between containers. While no fault concerns two
- * containers, their packets stay on the engine's network. Otherwise the packets are diverted
- * through this JVM. Implementations are thread-safe.
+ * Applies injected network faults to the IP packets between containers, and between a container and
+ * the application. While no fault concerns the two sides, their packets stay on the engine's
+ * network. Otherwise the packets are diverted through this JVM. Implementations are thread-safe.
  */
 public interface PacketFaults {
 
@@ -29,10 +30,24 @@ public interface PacketFaults {
      */
     void divert(Map<Ip, Ip> sourceByPeer, Consumer<byte[]> receiver) throws IOException;
 
+    /** Returns the addresses that the engine's host has on the namespace's networks. */
+    Set<Ip> gateways();
+
+    /**
+     * Diverts the packets from and to the given peers outside the engine, and stops diverting those
+     * of all other such peers. A packet continues on its way when it is {@linkplain #deliver
+     * delivered}. Queries to a name server are spared. This method blocks.
+     *
+     * @param receiver receives each diverted packet, and must not block
+     */
+    void divertOutside(Set<Ip> peers, Consumer<byte[]> receiver) throws IOException;
+
     /** Passes a packet to the namespace as if it had arrived there. This method does not block. */
     void deliver(byte[] packet);
 
-    /** Returns the open TCP connections of the namespace. This method blocks. */
+    /**
+     * Returns the open TCP connections of the namespace that can be diverted. This method blocks.
+     */
     List<Connection> connections() throws IOException;
   }
 

@@ -12,6 +12,9 @@ public final class TaskEnds {
   /** The error message of a task that no longer exists on its node after the node has restarted. */
   public static final String NODE_RESTARTED = "the node was restarted, and what ran is gone";
 
+  /** The reason for the exit of a task that an injected outage has killed. */
+  public static final Reason OUTAGE = new Reason.Stopped("stopped by an injected outage");
+
   private TaskEnds() {}
 
   /**

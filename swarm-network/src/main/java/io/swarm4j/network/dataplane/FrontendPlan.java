@@ -96,11 +96,16 @@ public final class FrontendPlan {
    *
    * @param machine describes the local addresses on which the load balancer may listen
    * @param halted the nodes that were halted, whose published ports must stay closed
+   * @param down the services whose published ports must stay closed
    */
   static FrontendPlan of(
-      View view, EndpointTable endpoints, MachineAddresses machine, Set<NodeId> halted) {
+      View view,
+      EndpointTable endpoints,
+      MachineAddresses machine,
+      Set<NodeId> halted,
+      Set<ServiceId> down) {
     FrontendPlan plan = new FrontendPlan(view, endpoints, machine);
-    plan.fill(halted);
+    plan.fill(halted, down);
     return plan;
   }
 
@@ -109,7 +114,7 @@ public final class FrontendPlan {
     return frontends;
   }
 
-  private void fill(Set<NodeId> halted) {
+  private void fill(Set<NodeId> halted, Set<ServiceId> down) {
     Map<NodeId, String> addresses = new LinkedHashMap<>();
     for (Node node : view.nodes()) {
       if (!address(node).isEmpty() && isAddressHere(node) && !halted.contains(node.id())) {
@@ -119,7 +124,7 @@ public final class FrontendPlan {
     boolean apart = Set.copyOf(addresses.values()).size() == addresses.size();
     Set<String> ofOneNode = new HashSet<>();
     for (ServiceFrontend place : endpoints.frontends()) {
-      if (isSupported(place)) {
+      if (isSupported(place) && (place.address() != null || !down.contains(place.service()))) {
         ServiceBalancing how = balancing(view, place.service());
         if (how.options().sameNodeFirst() && isOpenOnAllNodes(place) && apart) {
           NodeId here = firstLocalNode();

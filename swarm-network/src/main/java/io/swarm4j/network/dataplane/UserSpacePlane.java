@@ -6,6 +6,7 @@ import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dns.Discovery;
@@ -90,6 +91,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private final TrafficMeter meter = new TrafficMeter();
   private volatile @Nullable Balancer balancer;
   private volatile View view;
+
+  /** The services whose published ports an injected outage has closed. */
+  private Set<ServiceId> down = Set.of();
+
   private boolean dirty = true;
   private boolean applying;
   private volatile long applied;
@@ -166,6 +171,9 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       ports.onChange(() -> loop.execute(plane::portsChanged));
     }
     loop.execute(() -> plane.reset(start));
+    if (relays != null) {
+      relays.closePortsWith(plane::closeOnly);
+    }
     plane.followFrom(views, feed, start);
     return plane;
   }
@@ -246,7 +254,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       return;
     }
     dirty = false;
-    FrontendPlan plan = FrontendPlan.of(view, endpoints, machine, halted);
+    FrontendPlan plan = FrontendPlan.of(view, endpoints, machine, halted, down);
     if (plan.frontends().isEmpty() && balancer == null) {
       inForce(view.revision(), plan.problems(List.of()));
       return;
@@ -464,7 +472,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private CompletionStage<List<Difference>> differences(View intended) {
     List<Difference> found = new ArrayList<>(names.differences(intended));
     List<Frontend> frontends =
-        FrontendPlan.of(intended, EndpointTable.of(intended), machine, halted).frontends();
+        FrontendPlan.of(intended, EndpointTable.of(intended), machine, halted, down).frontends();
     CompletionStage<List<Serving>> serving =
         balancer == null ? CompletableFuture.completedFuture(List.of()) : balancer.serving();
     return serving.thenApply(
@@ -486,6 +494,18 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     loop.execute(
         () -> {
           dirty |= isHalted ? halted.add(node) : halted.remove(node);
+          settling.add(done);
+          apply();
+        });
+    return done;
+  }
+
+  private CompletionStage<@Nullable Void> closeOnly(Set<ServiceId> services) {
+    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          dirty |= !services.equals(down);
+          down = services;
           settling.add(done);
           apply();
         });

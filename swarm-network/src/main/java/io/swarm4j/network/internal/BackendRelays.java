@@ -1,7 +1,10 @@
 package io.swarm4j.network.internal;
 
+import io.swarm4j.model.ServiceId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Supplies the relays through which a balancer connects to its backends when network faults are
@@ -35,4 +38,17 @@ public interface BackendRelays {
    * reach the backend that it has chosen for the client. This method may block briefly.
    */
   InetSocketAddress datagrams(Choice choice) throws IOException;
+
+  /** Registers the data plane, so that an injected outage can close the ports of its service. */
+  void closePortsWith(PortCloser closer);
+
+  /** Closes and reopens the published ports of services. */
+  interface PortCloser {
+    /**
+     * Closes the published ports of the given services, and reopens those of all other services.
+     *
+     * @return a stage that completes once the change has been applied
+     */
+    CompletionStage<?> closeOnly(Set<ServiceId> services);
+  }
 }

@@ -8,6 +8,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.store.View;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,10 +27,13 @@ import java.util.stream.Stream;
 final class FaultCoverage {
   private final Supplier<View> views;
   private final LocalTasks tasks;
+  private final PacketSwitch packets;
   private final BooleanSupplier hasRelays;
   private final Set<String> serversOnly = ConcurrentHashMap.newKeySet();
 
-  FaultCoverage(Supplier<View> views, LocalTasks tasks, BooleanSupplier hasRelays) {
+  FaultCoverage(
+      Supplier<View> views, LocalTasks tasks, PacketSwitch packets, BooleanSupplier hasRelays) {
+    this.packets = packets;
     this.views = views;
     this.tasks = tasks;
     this.hasRelays = hasRelays;
@@ -97,12 +101,12 @@ final class FaultCoverage {
 
   /**
    * Checks whether the rules of an injected network fault can affect a client outside the swarm,
-   * such as the test itself. Only services that publish a port are considered, because such a
-   * client can reach no others.
+   * such as the test itself. Only containers and the services that publish a port are considered,
+   * because such a client can reach no others.
    */
   boolean reachesApplication(List<TrafficRule> rules) {
     View view = views.get();
-    List<Peer> published = new ArrayList<>();
+    List<Peer> published = new ArrayList<>(packets.containers());
     for (Service service : view.services()) {
       if (!service.endpoint().ports().isEmpty()) {
         // Adds a placeholder that stands for any task of the service, because the service's tasks
@@ -113,6 +117,47 @@ final class FaultCoverage {
     }
     Peer application = Peer.ofApplication("");
     return published.stream().anyMatch(task -> apply(rules, application, task));
+  }
+
+  /**
+   * Returns a text for each container to whose own address the application could connect without
+   * meeting the rules. The container's published ports are covered all the same.
+   */
+  List<String> unguardedAddresses(List<TrafficRule> rules) {
+    Peer application = Peer.ofApplication("");
+    Map<Peer, String> reasons = new HashMap<>(packets.refusals());
+    for (LocalTask task : tasks.live()) {
+      Peer owner = tasks.networkOwner(task);
+      if (owner != null && !apply(rules, application, owner)) {
+        reasons.put(task.peer(), "it shares a network; name " + owner.service() + " in the fault");
+      } else if (tasks.hasForeignNetwork(task)) {
+        reasons.put(task.peer(), "the swarm does not control its network; remove network_mode");
+      }
+    }
+    return reasons.entrySet().stream()
+        .filter(entry -> apply(rules, application, entry.getKey()))
+        .map(entry -> unguarded(entry.getKey(), entry.getValue()))
+        .sorted()
+        .toList();
+  }
+
+  /**
+   * Returns the reason why the rules miss an open connection from the application to a container's
+   * own address, or an empty optional if there is no such connection. The rules must be in force.
+   */
+  Optional<String> findDirectBypass(List<TrafficRule> rules) {
+    return packets.refusals().entrySet().stream()
+        .filter(entry -> apply(rules, Peer.ofApplication(""), entry.getKey()))
+        .filter(entry -> packets.hasDirectConnection(entry.getKey()))
+        .map(entry -> unguarded(entry.getKey(), entry.getValue()))
+        .findFirst();
+  }
+
+  private static String unguarded(Peer container, String why) {
+    return "cannot intercept direct connections from the application to task "
+        + container.slot()
+        + ": "
+        + why;
   }
 
   /**

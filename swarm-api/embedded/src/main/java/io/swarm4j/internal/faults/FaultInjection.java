@@ -38,6 +38,7 @@ public final class FaultInjection implements AutoCloseable {
   private final Loop loop;
   private final RelayLoop relayLoop;
   private final PacketSwitch packets;
+  private final Outages outages;
   private final FaultsApi api;
   private volatile @Nullable TaskRelays relays;
 
@@ -54,12 +55,14 @@ public final class FaultInjection implements AutoCloseable {
     this.relayLoop = new RelayLoop(time, "swarm-" + swarm + "-relays");
     this.loop = time.newLoop("swarm-" + swarm + "-faults");
     this.packets = new PacketSwitch(relayLoop, rules, tasks);
+    this.outages = new Outages(new Waiting(time), views);
     this.api =
         new FaultsApi(
             new Waiting(time),
             views,
             new FaultEffectWaiter(rules, tasks, power, this.managers),
-            () -> relays != null);
+            new FaultCoverage(views, tasks, packets, () -> relays != null),
+            outages);
     rules.watch(this::enforce);
   }
 
@@ -158,7 +161,7 @@ public final class FaultInjection implements AutoCloseable {
    * returned runtime instead of the original.
    */
   public Runtime observe(String node, Runtime runtime) {
-    return new ObservedRuntime(node, runtime, tasks);
+    return new ObservedRuntime(node, runtime, tasks, outages::guard);
   }
 
   /**
@@ -180,7 +183,7 @@ public final class FaultInjection implements AutoCloseable {
    *     address
    */
   public BackendRelays relay(@Nullable PortMap ports) {
-    TaskRelays started = new TaskRelays(relayLoop, new Routes(views, tasks, rules, ports));
+    TaskRelays started = new TaskRelays(relayLoop, new Routes(views, tasks, rules, ports), outages);
     relays = started;
     return started;
   }

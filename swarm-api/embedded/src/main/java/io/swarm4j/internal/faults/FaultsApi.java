@@ -8,8 +8,10 @@ import io.swarm4j.internal.faults.TrafficRule.Effect;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +19,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -51,6 +52,7 @@ final class FaultsApi implements Faults {
   private final FaultCoverage coverage;
   private final FaultEffectWaiter settling;
   private final TaskSignals signals;
+  private final Outages outages;
   private final List<ActiveFault> activeFaults = new CopyOnWriteArrayList<>();
   private final List<Event> timeline = new CopyOnWriteArrayList<>();
   private final List<String> warnings = new CopyOnWriteArrayList<>();
@@ -60,14 +62,16 @@ final class FaultsApi implements Faults {
       Waiting waiting,
       Supplier<View> views,
       FaultEffectWaiter settling,
-      BooleanSupplier hasRelays) {
+      FaultCoverage coverage,
+      Outages outages) {
+    this.outages = outages;
     this.waiting = waiting;
     this.views = views;
     this.settling = settling;
     this.rules = settling.rules();
     this.tasks = settling.tasks();
     this.power = settling.power();
-    this.coverage = new FaultCoverage(views, tasks, hasRelays);
+    this.coverage = coverage;
     this.signals = new TaskSignals(waiting);
     tasks.onEnd(task -> activeFaults.forEach(fault -> fault.noteIfMissed(task)));
   }
@@ -162,13 +166,13 @@ final class FaultsApi implements Faults {
   private synchronized Active onNetwork(
       List<FaultTarget> named, String text, List<TrafficRule> added) {
     requireOpen();
-    if (named.size() <= 2
-        && named.stream().anyMatch(side -> side.kind() == FaultTarget.Kind.APPLICATION)
-        && !coverage.reachesApplication(added)) {
+    boolean namesApplication =
+        named.stream().anyMatch(side -> side.kind() == FaultTarget.Kind.APPLICATION);
+    if (named.size() <= 2 && namesApplication && !coverage.reachesApplication(added)) {
       throw new ConflictException(
           text
               + " is refused, because it cannot affect a connection: the application reaches only"
-              + " published ports, so publish a port of the other side");
+              + " containers and published ports, so publish a port of the other side");
     }
     coverage
         .findBypass(added)
@@ -177,8 +181,21 @@ final class FaultsApi implements Faults {
               throw new ConflictException(text + " is refused, because it " + why);
             });
     ActiveFault fault = new ActiveFault(text, added, Target.NETWORK, null, () -> {});
+    fault.includesApplication = namesApplication || named.size() == 1;
     rules.add(added);
+    String bypass = coverage.findDirectBypass(added).orElse(null);
+    if (bypass != null) {
+      rules.remove(added);
+      throw new ConflictException(text + " is refused, because it " + bypass);
+    }
+    coverage.unguardedAddresses(added).forEach(gap -> report(text + " " + gap));
     return fault.begun();
+  }
+
+  /** Logs a warning, and also prints it, because many test suites have no logger. */
+  private static void report(String warning) {
+    LOG.warn("{}", warning);
+    System.err.println("swarm4j: warning: " + warning);
   }
 
   @Override
@@ -250,6 +267,50 @@ final class FaultsApi implements Faults {
     recordEvent(text);
     victims.forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
     return () -> {};
+  }
+
+  @Override
+  public synchronized Active outage(String name) {
+    requireOpen();
+    FaultTarget side = side(name);
+    Check.of("Faults.outage")
+        .that(
+            side.kind() != FaultTarget.Kind.NODE,
+            "name",
+            name,
+            "a service or a slot; to stop a node, use powerOff")
+        .orThrow();
+    String text = "outage of " + side;
+    started(side, text).forEach(task -> requireLastingFiles(text, task));
+    Outages.Outage outage = outages.begin(side);
+    try {
+      signals.kill(text, outage.victims());
+    } catch (RuntimeException refused) {
+      outage.cancel();
+      throw refused;
+    }
+    outage.victims().forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
+    return new ActiveFault(text, List.of(), Target.SERVICE, null, outage::end).begun();
+  }
+
+  private void requireLastingFiles(String fault, LocalTask task) {
+    View view = views.get();
+    Task known = view.task(task.id());
+    if (known == null) {
+      return;
+    }
+    ServiceSpec spec = view.specOf(known);
+    if (spec.mode().isJob()) {
+      throw new ConflictException(fault + " is refused, because it is a job; use kill or freeze");
+    } else if (!tasks.isJavaCode(task)
+        && (tasks.disk(task) == null || !ComposeProject.includes(spec))) {
+      throw new ConflictException(
+          fault
+              + " is refused, because task "
+              + task.peer().slot()
+              + " would lose its files; run it as a program or container from a file with"
+              + " Compose's meaning, or scale the service to 0 and back");
+    }
   }
 
   @Override
@@ -392,14 +453,15 @@ final class FaultsApi implements Faults {
 
   /**
    * Ends the network and freeze faults, which would delay stopping the tasks, and rejects further
-   * faults. Nodes that were killed or powered off stay down.
+   * faults. Nodes that were killed or powered off stay down, as do services in an outage.
    */
   synchronized void close() {
     closed = true;
     for (ActiveFault fault : activeFaults) {
-      if (fault.stopped == null) {
+      if (fault.stopped == null && fault.target != Target.SERVICE) {
         rules.remove(fault.added);
         fault.undo.run();
+        fault.warnIfWithoutEffect();
       }
     }
     activeFaults.clear();
@@ -407,7 +469,8 @@ final class FaultsApi implements Faults {
 
   private enum Target {
     NETWORK,
-    PROCESSES
+    PROCESSES,
+    SERVICE
   }
 
   private final class ActiveFault implements Active {
@@ -417,6 +480,7 @@ final class FaultsApi implements Faults {
     private final @Nullable FaultTarget stopped;
     private final Runnable undo;
     private volatile @Nullable String missed;
+    private boolean includesApplication;
 
     /**
      * Creates the handle of a fault whose rules have already been added.
@@ -444,17 +508,21 @@ final class FaultsApi implements Faults {
     }
 
     /**
-     * Logs and records a warning if this is a network fault that has not affected any connection.
-     * This is not an error, because a test may inject a fault to verify that a program does not
-     * depend on a connection.
+     * Reports and records a warning if this is a network fault that has not affected any
+     * connection. This is not an error, because a test may inject a fault to verify that a program
+     * does not depend on a connection.
      */
     private void warnIfWithoutEffect() {
       if (target == Target.NETWORK && added.stream().noneMatch(TrafficRule::wasApplied)) {
         String warning =
             text
-                + " has affected no connection; if the test's own connections were meant, name"
-                + " Faults.APPLICATION as one side";
-        LOG.warn("{}", warning);
+                + " has affected no connection; "
+                + (includesApplication
+                    ? "send traffic while the fault lasts, to a published port or a container's"
+                        + " address, because connections to a slot's uri bypass all faults"
+                    : "if the test's own connections were meant, name Faults.APPLICATION as one"
+                        + " side");
+        report(warning);
         warnings.add(warning);
       }
     }
@@ -472,6 +540,9 @@ final class FaultsApi implements Faults {
           return;
         }
         tasks.live().forEach(this::noteIfMissed);
+        if (target == Target.NETWORK) {
+          coverage.findDirectBypass(added).ifPresent(why -> missed = why);
+        }
         rules.remove(added);
         undo.run();
         recordEvent("ends: " + text);

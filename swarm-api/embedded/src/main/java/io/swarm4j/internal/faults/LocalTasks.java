@@ -7,6 +7,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.internal.Callbacks;
 import java.net.InetSocketAddress;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ final class LocalTasks {
 
   record LocalTask(TaskId id, Peer peer, List<Ip> addresses, Container container) {}
 
-  void add(String node, TaskContext context, Container container) {
+  LocalTask add(String node, TaskContext context, Container container) {
     String scope = context.task().scope().isEmpty() ? "" : context.task().scope() + "/";
     Peer peer = new Peer(node, scope + context.service().name(), scope + context.name());
     LocalTask task =
@@ -51,6 +52,7 @@ final class LocalTasks {
     live.put(task.id(), task);
     task.addresses().forEach(address -> byAddress.put(address, task));
     Callbacks.whenComplete(container.exit(), (exit, failure) -> ended(task));
+    return task;
   }
 
   private void ended(LocalTask task) {
@@ -75,6 +77,15 @@ final class LocalTasks {
     return live.get(id);
   }
 
+  /** Makes {@link #at} find a container by the addresses that its engine has assigned. */
+  void hasAddressesOnEngine(LocalTask task, Collection<Ip> addresses) {
+    addresses.forEach(address -> byAddress.put(address, task));
+  }
+
+  void releaseAddressesOnEngine(Collection<Ip> addresses) {
+    addresses.forEach(byAddress::remove);
+  }
+
   @Nullable LocalTask at(Ip address) {
     return byAddress.get(address);
   }
@@ -86,6 +97,18 @@ final class LocalTasks {
 
   void covered(TaskId id) {
     covered.add(id);
+  }
+
+  /** Checks whether a task is Java code in this JVM, which has relays but no files of its own. */
+  boolean isJavaCode(LocalTask task) {
+    return covered.contains(task.id()) && !disks.containsKey(task.id());
+  }
+
+  /** Checks whether a task is a container on the network of the host or of a foreign container. */
+  boolean hasForeignNetwork(LocalTask task) {
+    return disks.containsKey(task.id())
+        && !covered.contains(task.id())
+        && !destinations.containsKey(task.id());
   }
 
   void calls(TaskId id, Supplier<Map<InetSocketAddress, String>> known) {

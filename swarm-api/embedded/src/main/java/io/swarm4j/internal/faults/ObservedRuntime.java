@@ -4,6 +4,7 @@ import io.swarm4j.agent.Container;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.internal.ForwardingRuntime;
+import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.internal.Callbacks;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Wraps a runtime in order to register its tasks for fault injection and to keep them running when
@@ -19,12 +21,20 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ObservedRuntime extends ForwardingRuntime {
   private final String node;
   private final LocalTasks tasks;
+  private final Function<LocalTask, Container> guard;
   private final Map<TaskId, Container> containers = new ConcurrentHashMap<>();
   private volatile boolean staysOpen;
   private volatile boolean orphaned;
 
-  ObservedRuntime(String node, Runtime runtime, LocalTasks tasks) {
+  /**
+   * Wraps the runtime of a node.
+   *
+   * @param guard returns the container that the agent gets in place of the runtime's own
+   */
+  ObservedRuntime(
+      String node, Runtime runtime, LocalTasks tasks, Function<LocalTask, Container> guard) {
     super(runtime);
+    this.guard = guard;
     this.node = node;
     this.tasks = tasks;
   }
@@ -45,7 +55,7 @@ final class ObservedRuntime extends ForwardingRuntime {
 
   @Override
   public Container create(TaskContext task) {
-    Container container = super.create(task);
+    Container container = guard.apply(tasks.add(node, task, super.create(task)));
     containers.put(container.task(), container);
     Callbacks.whenComplete(
         container.exit(),
@@ -56,7 +66,6 @@ final class ObservedRuntime extends ForwardingRuntime {
             containers.remove(container.task(), container);
           }
         });
-    tasks.add(node, task, container);
     return container;
   }
 

@@ -75,6 +75,17 @@ final class Packet {
     return build(from, to, ports, 0, bytes.getInt(tcp() + 4) + length, RST | ACK);
   }
 
+  /** Returns a reset that travels in the direction of this TCP segment, and in its place. */
+  byte[] asReset() {
+    return build(
+        bytes.getInt(SOURCE),
+        bytes.getInt(DESTINATION),
+        bytes.getInt(tcp()),
+        bytes.getInt(tcp() + 4),
+        0,
+        RST);
+  }
+
   /**
    * Returns a SYN from the remote end of an open connection. The local end answers it with an
    * acknowledgment (RFC 5961), which reveals the sequence number that a {@link #reset} must have.

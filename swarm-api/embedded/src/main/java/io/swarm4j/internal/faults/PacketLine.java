@@ -8,8 +8,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Carries the diverted packets from one container to another, subject to injected faults. Must be
- * used only on the relay loop.
+ * Carries the diverted packets from one container to another, or between a container and the
+ * application, subject to injected faults. Must be used only on the relay loop.
  *
  * <p>The faults act as they do in a {@link StreamRelay}. A partition drops datagrams, but holds TCP
  * segments until it ends, so that a connection resumes without waiting for a retransmission. A
@@ -29,8 +29,13 @@ final class PacketLine implements RelayLoop.Relay {
   /** The buffered segments. Their retransmissions are dropped, as they would only use bandwidth. */
   private final Set<Packet.Segment> buffered = new HashSet<>();
 
-  /** A network namespace, and the task to which its traffic is attributed. */
-  record End(Peer peer, Namespace namespace) {}
+  /** A peer, and the network namespace that receives the packets for that peer. */
+  record End(Peer peer, Namespace namespace) {
+    /** Returns the application, whose packets pass through this container's namespace too. */
+    End application() {
+      return new End(Peer.ofApplication(""), namespace);
+    }
+  }
 
   private record Ack(Packet packet, Instant sent) {}
 
@@ -50,6 +55,10 @@ final class PacketLine implements RelayLoop.Relay {
       }
     } else if (rules.resets(from.peer(), to.peer())) {
       if (!packet.isReset()) {
+        if (!to.peer().isTask()) {
+          // The application has no helper that could challenge its idle connections.
+          to.namespace().deliver(packet.asReset());
+        }
         from.namespace().deliver(packet.reset());
       }
     } else if (packet.isBareAck()) {

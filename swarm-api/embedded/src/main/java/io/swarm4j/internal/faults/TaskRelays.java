@@ -44,6 +44,7 @@ final class TaskRelays implements BackendRelays {
   private final Rules rules;
   private final LocalTasks tasks;
   private final Routes routes;
+  private final Outages outages;
   private final RelaySockets streamCallers = new RelaySockets();
   private final RelaySockets datagramCallers = new RelaySockets();
   private final Map<Key, Opened> ports = new HashMap<>();
@@ -63,7 +64,8 @@ final class TaskRelays implements BackendRelays {
 
   private record Opened(RelayLoop.Relay relay, InetSocketAddress address) {}
 
-  TaskRelays(RelayLoop loop, Routes routes) {
+  TaskRelays(RelayLoop loop, Routes routes, Outages outages) {
+    this.outages = outages;
     this.loop = loop;
     this.rules = routes.rules();
     this.tasks = routes.tasks();
@@ -181,6 +183,11 @@ final class TaskRelays implements BackendRelays {
     TaskId backend = TaskId.parse(choice.backend());
     return port(
         new Key(backend, Use.DATAGRAMS, route.from(), choice.address()), () -> route, route);
+  }
+
+  @Override
+  public void closePortsWith(PortCloser closer) {
+    outages.closePortsWith(closer);
   }
 
   private Route route(Choice choice, RelaySockets callers) throws IOException {

@@ -8,10 +8,12 @@ import io.swarm4j.Faults;
 import io.swarm4j.Program;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -81,6 +83,19 @@ class ProgramFaultsTest {
   @CsvSource({"socket, 7001", "asynchronous, 7003", "datagram, 7005", "connected, 7005"})
   void relaysKeepTheCallersAddress(String client, int port) {
     assertThat(ask(client + ",member," + port)).isEqualTo("member " + ask("address") + " " + port);
+  }
+
+  @Test
+  void anOutageIsRefusedForAProgramThatWouldLoseItsFiles() {
+    swarm.services().create(ServiceSpec.of("plain", "native"));
+    swarm.services().awaitConverged("plain", Duration.ofMinutes(1));
+
+    assertThatThrownBy(() -> faults.outage("plain"))
+        .hasMessageContainingAll("plain.1 would lose its files", "Compose's meaning");
+
+    // The program may still be stopping when the next test injects its faults.
+    faults.serverOnly("plain");
+    swarm.services().remove("plain");
   }
 
   @Test

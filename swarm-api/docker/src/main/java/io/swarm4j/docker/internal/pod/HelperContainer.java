@@ -44,8 +44,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running helper container, which opens sockets and diverts packets in its network namespace on
- * behalf of this JVM. All of that traffic passes through the engine's API, so the JVM needs no
- * route to the container. The helper exits when the connection ends, even if the JVM was killed.
+ * behalf of this JVM. That traffic passes through the engine's API, so the JVM needs no route to
+ * the container. TCP connections take the {@link DirectRoute} if there is one. The helper exits
+ * when the connection ends, even if the JVM was killed.
  *
  * <p>This class is thread-safe. It owns a thread for each direction of its {@link HelperChannel},
  * and two threads for each {@link Tunnel}.
@@ -53,6 +54,7 @@ import org.slf4j.LoggerFactory;
 final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HelperContainer.class);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(20);
+  private static final int DNS_PORT = 53;
   private static final int DRAIN_POLLS = 20;
   private static final long DRAIN_POLL_MILLIS = 25;
 
@@ -67,6 +69,8 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   private final Set<Integer> listening = new HashSet<>();
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private volatile Map<String, Ip> addresses = Map.of();
+  private volatile Set<Ip> gateways = Set.of();
+  private final DirectRoute direct = new DirectRoute();
   private volatile Consumer<byte[]> packets = packet -> {};
 
   /** Decides where the connections go that the helper accepts on a port. */
@@ -131,14 +135,21 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   /** Looks up the addresses that the engine has assigned to the helper. This method blocks. */
   HelperContainer locate() {
     Map<String, Ip> found = new TreeMap<>();
+    Set<Ip> ofHost = new HashSet<>();
     for (Map.Entry<String, ContainerNetwork> network :
         tools.onEngine().inspect(id).getNetworkSettings().getNetworks().entrySet()) {
       String address = network.getValue().getIpAddress();
       if (address != null && !address.isEmpty()) {
         found.put(network.getKey(), Ip.parse(address));
+        direct.discover(Ip.parse(address), network.getValue().getNetworkID());
+      }
+      String gateway = network.getValue().getGateway();
+      if (gateway != null && !gateway.isEmpty()) {
+        ofHost.add(Ip.parse(gateway));
       }
     }
     addresses = found;
+    gateways = ofHost;
     return this;
   }
 
@@ -168,6 +179,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
     ended.complete("its helper container has exited" + (error.isEmpty() ? "" : ": " + error));
     requests.values().forEach(this::failIfEnded);
     tunnels.values().forEach(Tunnel::reset);
+    direct.close();
   }
 
   private void dispatch(Frame frame) {
@@ -245,6 +257,9 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
    * Joins {@code local} to a new connection to {@code target}, and blocks until both are closed.
    */
   void connect(SocketChannel local, InetSocketAddress target, KafkaAddresses kafka) {
+    if (direct.join(local, target, kafka, tools.work())) {
+      return;
+    }
     int number = lastChannel.addAndGet(2);
     Tunnel tunnel = newTunnel(number, kafka);
     channel.send(connectFrame(number, "tcp", target));
@@ -278,7 +293,9 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   /** Waits briefly for the open connections, which may still carry the last output of a task. */
   void drain() {
     try {
-      for (int i = 0; i < DRAIN_POLLS && !tunnels.isEmpty() && !ended.isDone(); i++) {
+      for (int i = 0;
+          i < DRAIN_POLLS && !(tunnels.isEmpty() && direct.isIdle()) && !ended.isDone();
+          i++) {
         Times.sleep(DRAIN_POLL_MILLIS);
       }
     } catch (InterruptedException stop) {
@@ -353,11 +370,32 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
 
   @Override
   public void divert(Map<Ip, Ip> sourceByPeer, Consumer<byte[]> receiver) throws IOException {
-    packets = receiver;
     StringBuilder request = new StringBuilder("divert");
     sourceByPeer.forEach((peer, own) -> request.append(' ').append(peer).append(' ').append(own));
+    changeDiversion(request.toString(), receiver);
+  }
+
+  @Override
+  public Set<Ip> gateways() {
+    return gateways;
+  }
+
+  @Override
+  public void divertOutside(Set<Ip> peers, Consumer<byte[]> receiver) throws IOException {
+    // Podman's name server listens on the gateway. The relays have already applied the faults to
+    // the connections of the direct route.
+    StringBuilder request = new StringBuilder("divert-outside " + DNS_PORT + "-" + DNS_PORT);
+    if (direct.exists()) {
+      request.append(',').append(DirectRoute.FIRST_PORT).append('-').append(DirectRoute.LAST_PORT);
+    }
+    peers.forEach(peer -> request.append(' ').append(peer));
+    changeDiversion(request.toString(), receiver);
+  }
+
+  private void changeDiversion(String request, Consumer<byte[]> receiver) throws IOException {
+    packets = receiver;
     try {
-      ask(request.toString());
+      ask(request);
     } catch (IOException failure) {
       if (!ended.isDone()) { // A helper that has exited has no traffic left to divert.
         throw new IOException(
@@ -376,7 +414,14 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   @Override
   public List<Connection> connections() throws IOException {
     // These are the states ESTABLISHED, FIN_WAIT1, FIN_WAIT2 and CLOSE_WAIT.
-    return ended.isDone() ? List.of() : sockets("tcp", "01 04 05 08");
+    return ended.isDone()
+        ? List.of()
+        : sockets("tcp", "01 04 05 08").stream().filter(open -> !isSpared(open.remote())).toList();
+  }
+
+  private boolean isSpared(InetSocketAddress remote) {
+    return direct.isSource(remote)
+        || (remote.getPort() == DNS_PORT && gateways.contains(Ip.of(remote.getAddress())));
   }
 
   /** Stops the helper, which releases its addresses and names. This method blocks. */

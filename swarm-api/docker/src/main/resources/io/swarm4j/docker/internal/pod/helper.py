@@ -22,6 +22,10 @@ HEADER = struct.Struct("!BII")
 WINDOW = 256 * 1024  # The number of bytes that a stream may send before it needs more credit.
 CHUNK = 64 * 1024
 TUN_NAME = b"faults0"
+NEW_ROUTE, DELETE_ROUTE, NEW_RULE, DELETE_RULE = 24, 25, 32, 33
+INBOUND, OUTBOUND, MAIN, LOCAL = 241, 242, 254, 255  # The numbers of routing tables.
+RULE_SOURCE, RULE_DEVICE = 2, 3
+RULE_PROTOCOL, RULE_SOURCE_PORTS, RULE_DESTINATION_PORTS = 22, 23, 24
 
 poller = select.poll()
 handlers: dict[int, Stream | Listener | Tun] = {}
@@ -178,7 +182,9 @@ class Tun:
         self.link = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE)
         fcntl.ioctl(self.link.fileno(), set_flags, struct.pack("16sH22x", TUN_NAME, up))
         self.index = socket.if_nametoindex(TUN_NAME.decode())
-        self.routes: set[tuple[str, str]] = set()
+        self.routes: dict[int, set[tuple[str, str]]] = {}
+        self.outside: set[str] = set()
+        self.forwards = False
         watch(self.fd, self, select.POLLIN)
 
     def ready(self, events: int) -> None:
@@ -194,31 +200,98 @@ class Tun:
         except OSError:
             pass  # The packet is lost, as on a network.
 
-    def divert(self, wanted: set[tuple[str, str]]) -> None:
-        new_route, delete_route, create_or_replace = 24, 25, 0x500
-        for route in self.routes - wanted:
-            self.change_route(delete_route, 0, *route)
-            self.routes.remove(route)
-        for route in wanted - self.routes:
-            self.change_route(new_route, create_or_replace, *route)
-            self.routes.add(route)
+    def divert(self, table: int, wanted: set[tuple[str, str]]) -> None:
+        """Routes the packets for each peer to this device, with the given source address."""
+        present = self.routes.setdefault(table, set())
+        for route in present - wanted:
+            self.change_route(DELETE_ROUTE, table, *route)
+            present.remove(route)
+        for route in wanted - present:
+            self.change_route(NEW_ROUTE, table, *route)
+            present.add(route)
 
-    def change_route(self, kind: int, flags: int, peer: str, source: str) -> None:
-        """Sends the netlink message of `ip route replace|delete PEER dev TUN src SOURCE`."""
-        main_table, static, link_scope, unicast, request_with_ack = 254, 4, 253, 1, 5
+    def divert_outside(self, spared_ports: str, *peers: str) -> None:
+        """Diverts both directions of the traffic with peers that have no helper of their own.
+
+        A packet that the JVM passes back through this device continues on its usual way.
+        """
+        if not self.forwards:
+            self.begin_forwarding([each.split("-") for each in spared_ports.split(",")])
+            self.forwards = True
+        for peer in self.outside ^ set(peers):
+            # The rules name the protocols, because they would otherwise catch ARP as well.
+            for protocol in (socket.IPPROTO_TCP, socket.IPPROTO_UDP, socket.IPPROTO_ICMP):
+                match = attribute(RULE_SOURCE, socket.inet_aton(peer))
+                match += attribute(RULE_PROTOCOL, bytes([protocol]))
+                self.change_rule(NEW_RULE if peer in peers else DELETE_RULE, 2, INBOUND, match, 32)
+            self.outside ^= {peer}
+        sources = {(peer, source_for(peer)) for peer in peers}
+        self.divert(OUTBOUND, {(peer, source) for peer, source in sources if source})
+
+    def begin_forwarding(self, spared_ports: list[list[str]]) -> None:
+        # The settings are changed through netlink, because /proc/sys is read-only in a container.
+        set_link, per_family, settings, forwarding, rp_filter, accept_local = 19, 26, 1, 1, 8, 23
+        for index, name in socket.if_nameindex():
+            values = {forwarding: 1, rp_filter: 0}
+            if index == self.index:
+                values[accept_local] = 1
+            if name != "lo":
+                data = b"".join(attribute(key, struct.pack("I", values[key])) for key in values)
+                data = attribute(per_family, attribute(socket.AF_INET, attribute(settings, data)))
+                self.request(set_link, 0, struct.pack("BxHiII", 0, 0, index, 0, 0) + data)
+        self.change_route(NEW_ROUTE, INBOUND, "", "")
+        self.change_rule(NEW_RULE, 1, LOCAL, attribute(RULE_DEVICE, TUN_NAME + b"\0"))
+        for first, last in spared_ports:
+            ports = struct.pack("HH", int(first), int(last))
+            self.change_rule(NEW_RULE, 1, LOCAL, attribute(RULE_SOURCE_PORTS, ports))
+            self.change_rule(NEW_RULE, 4, MAIN, attribute(RULE_DESTINATION_PORTS, ports))
+        self.change_rule(NEW_RULE, 5, OUTBOUND, attribute(RULE_DEVICE, b"lo\0"))
+        # The kernel's rule for local addresses moves behind the rules for the peers.
+        self.change_rule(NEW_RULE, 3, LOCAL, b"")
+        self.change_rule(DELETE_RULE, 0, LOCAL, b"")
+
+    def change_route(self, kind: int, table: int, peer: str, source: str) -> None:
+        """Acts as `ip route replace|delete PEER dev TUN src SOURCE`. No peer means `default`."""
+        static, link_scope, unicast, create_or_replace = 4, 253, 1, 0x500
         destination, device, preferred_source = 1, 4, 7
-        body = struct.pack(
-            "8BI", socket.AF_INET, 32, 0, 0, main_table, static, link_scope, unicast, 0
-        )
-        body += struct.pack("HH4s", 8, destination, socket.inet_aton(peer))
-        body += struct.pack("HHI", 8, device, self.index)
-        body += struct.pack("HH4s", 8, preferred_source, socket.inet_aton(source))
-        self.link.send(
-            struct.pack("IHHII", 16 + len(body), kind, request_with_ack | flags, 0, 0) + body
-        )
+        bits = 32 if peer else 0
+        body = struct.pack("8BI", socket.AF_INET, bits, 0, 0, table, static, link_scope, unicast, 0)
+        body += attribute(device, struct.pack("I", self.index))
+        if peer:
+            body += attribute(destination, socket.inet_aton(peer))
+            body += attribute(preferred_source, socket.inet_aton(source))
+        self.request(kind, create_or_replace if kind == NEW_ROUTE else 0, body)
+
+    def change_rule(self, kind: int, order: int, table: int, match: bytes, bits: int = 0) -> None:
+        """Acts as `ip rule add|delete priority ORDER MATCH lookup TABLE`."""
+        look_up, priority, create = 1, 6, 0x400
+        body = struct.pack("8BI", socket.AF_INET, 0, bits, 0, table, 0, 0, look_up, 0)
+        body += attribute(priority, struct.pack("I", order)) + match
+        self.request(kind, create if kind == NEW_RULE else 0, body)
+
+    def request(self, kind: int, flags: int, body: bytes) -> None:
+        with_ack = 5
+        self.link.send(struct.pack("IHHII", 16 + len(body), kind, with_ack | flags, 0, 0) + body)
         error = -struct.unpack_from("i", self.link.recv(4096), 16)[0]
         if error:
             raise OSError(error, os.strerror(error))
+
+
+def attribute(kind: int, value: bytes) -> bytes:
+    """Returns an attribute of a netlink message."""
+    return struct.pack("HH", 4 + len(value), kind) + value + bytes(-len(value) % 4)
+
+
+def source_for(peer: str) -> str:
+    """Returns the address from which a peer is reached, or "" if there is no route to it."""
+    probe = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+    try:
+        probe.connect((peer, 9))  # This sends nothing.
+        return str(probe.getsockname()[0])
+    except OSError:
+        return ""
+    finally:
+        probe.close()
 
 
 def ipv4_endpoint(text: str) -> str:
@@ -256,7 +329,10 @@ def answer(command: str, *words: str) -> str:
         Listener(*words)
     elif command == "divert":
         Tun.instance = Tun.instance or Tun()
-        Tun.instance.divert(set(zip(words[::2], words[1::2])))
+        Tun.instance.divert(MAIN, set(zip(words[::2], words[1::2])))
+    elif command == "divert-outside":
+        Tun.instance = Tun.instance or Tun()
+        Tun.instance.divert_outside(*words)
     elif command == "erase":
         erase(*words)
     return ""

@@ -1,0 +1,207 @@
+package io.swarm4j.internal.faults;
+
+import io.swarm4j.agent.Container;
+import io.swarm4j.agent.internal.LastingContainer;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.faults.LocalTasks.LocalTask;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.network.internal.BackendRelays.PortCloser;
+import io.swarm4j.store.View;
+import io.swarm4j.time.internal.Callbacks;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps services and slots down. The tasks that an outage kills report that they were shut down, so
+ * that the managers replace them whatever the restart policy says. The successors keep the slots
+ * and their files, but do not start until the outage ends.
+ *
+ * <p>For this purpose, agents see each container through a {@link Gate}. This class is thread-safe.
+ */
+final class Outages {
+  private final Waiting waiting;
+  private final Supplier<View> views;
+  private final List<Outage> active = new ArrayList<>();
+  private final Map<TaskId, Gate> gates = new LinkedHashMap<>();
+  private volatile PortCloser ports = services -> CompletableFuture.completedFuture(null);
+
+  Outages(Waiting waiting, Supplier<View> views) {
+    this.waiting = waiting;
+    this.views = views;
+  }
+
+  void closePortsWith(PortCloser closer) {
+    ports = closer;
+  }
+
+  /** Returns the container that the task's agent must use. */
+  Container guard(LocalTask task) {
+    Gate gate = new Gate(task);
+    synchronized (this) {
+      gates.put(task.id(), gate);
+    }
+    Callbacks.whenComplete(task.container().exit(), (exit, failure) -> forget(gate));
+    // The agent recognizes the abilities of a container by its interfaces, so the proxy keeps them.
+    Set<Class<?>> types = new LinkedHashSet<>(List.of(Container.class));
+    for (Class<?> type = task.container().getClass(); type != null; type = type.getSuperclass()) {
+      for (Class<?> implemented : type.getInterfaces()) {
+        if (implemented.getPackageName().equals(LastingContainer.class.getPackageName())) {
+          types.add(implemented);
+        }
+      }
+    }
+    return (Container)
+        Proxy.newProxyInstance(
+            Container.class.getClassLoader(), types.toArray(Class<?>[]::new), gate);
+  }
+
+  private synchronized void forget(Gate gate) {
+    gates.remove(gate.task.id(), gate);
+  }
+
+  /**
+   * Holds back the further tasks of a service or slot, and closes the service's published ports if
+   * no slot is left. The caller must kill the outage's victims. This method blocks.
+   */
+  Outage begin(FaultTarget target) {
+    Outage outage;
+    synchronized (this) {
+      outage =
+          new Outage(
+              target,
+              gates.values().stream()
+                  .filter(gate -> gate.admitted.isDone() && target.test(gate.task.peer()))
+                  .toList());
+      active.add(outage);
+    }
+    try {
+      for (Gate gate : outage.running) {
+        // A task can be killed only after its start has completed.
+        waiting.join(gate.start().handle((status, failure) -> true).toCompletableFuture());
+        gate.evicted = true;
+      }
+      updatePorts();
+    } catch (RuntimeException failure) {
+      outage.cancel();
+      throw failure;
+    }
+    return outage;
+  }
+
+  private void updatePorts() {
+    View view = views.get();
+    Set<ServiceId> down = new HashSet<>();
+    for (Service service : view.services()) {
+      String name = service.qualifiedName();
+      if (!view.slotsOf(service.id()).isEmpty()
+          && view.slotsOf(service.id()).stream()
+              .allMatch(slot -> isDown(new Peer("", name, name + "." + slot)))) {
+        down.add(service.id());
+      }
+    }
+    waiting.join(ports.closeOnly(down).thenApply(done -> true).toCompletableFuture());
+  }
+
+  private synchronized boolean isDown(Peer task) {
+    return active.stream().anyMatch(outage -> outage.target.test(task));
+  }
+
+  /** Starts the tasks whose agents have asked for it, unless an outage holds them back. */
+  private synchronized void admit(List<Gate> candidates) {
+    for (Gate gate : candidates) {
+      if (gate.wanted && !isDown(gate.task.peer())) {
+        gate.admitted.complete(true);
+      }
+    }
+  }
+
+  /** The outage of one service or slot. */
+  final class Outage {
+    private final FaultTarget target;
+    private final List<Gate> running;
+
+    private Outage(FaultTarget target, List<Gate> running) {
+      this.target = target;
+      this.running = running;
+    }
+
+    /** Returns the tasks that were started before the outage and have not exited. */
+    List<LocalTask> victims() {
+      return running.stream()
+          .filter(gate -> !gate.exit.toCompletableFuture().isDone())
+          .map(gate -> gate.task)
+          .toList();
+    }
+
+    /** Ends an outage whose victims could not be killed. */
+    void cancel() {
+      running.forEach(gate -> gate.evicted = false);
+      end();
+    }
+
+    void end() {
+      synchronized (Outages.this) {
+        active.remove(this);
+        admit(List.copyOf(gates.values()));
+      }
+      updatePorts();
+    }
+  }
+
+  /** Forwards all calls to a container, but delays its start and explains its exit. */
+  private final class Gate implements InvocationHandler {
+    private final LocalTask task;
+    private final CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+    private final CompletionStage<?> started;
+    private final CompletionStage<Container.Exit> exit;
+    private volatile boolean wanted;
+    private volatile boolean evicted;
+
+    Gate(LocalTask task) {
+      this.task = task;
+      this.started = admitted.thenCompose(now -> task.container().start());
+      this.exit = task.container().exit().thenApply(this::explain);
+    }
+
+    private Container.Exit explain(Container.Exit real) {
+      return evicted ? new Container.Exit(real.code(), false, "", TaskEnds.OUTAGE) : real;
+    }
+
+    CompletionStage<?> start() {
+      wanted = true;
+      admit(List.of(this));
+      return started;
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
+        throws Throwable {
+      try {
+        return switch (method.getName()) {
+          case "start" -> start();
+          case "exit" -> exit;
+          case "equals" -> arguments != null && proxy == arguments[0];
+          default -> method.invoke(task.container(), arguments);
+        };
+      } catch (InvocationTargetException thrown) {
+        throw thrown.getTargetException();
+      }
+    }
+  }
+}
