@@ -91,7 +91,7 @@ class SwarmExtensionTest {
         .satisfies(failure -> assertThat(failure).hasMessage("the swarm has 3 nodes"));
   }
 
-  static final class AnnotatedTwice {
+  static class AnnotatedTwice {
     @Test
     @SwarmTest
     void reports(Swarm swarm) {
