@@ -150,7 +150,7 @@ public interface Faults {
    * tasks then start again with their files, whatever their restart policy says.
    *
    * <pre>{@code
-   * try (var down = faults.outage("postgres")) {
+   * try (var down = swarm.faults().outage("postgres")) {
    *   // Connections to PostgreSQL are refused.
    * }
    * swarm.services().awaitConverged("shop_postgres", Duration.ofMinutes(1));
