@@ -135,6 +135,7 @@
     <exec-plugin.version>3.6.4</exec-plugin.version>
     <forbiddenapis-plugin.version>3.11</forbiddenapis-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
+    <jacoco.version>0.8.16</jacoco.version> <!-- .ci/coverage reads this version. -->
     <japicmp-plugin.version>0.27.0</japicmp-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <moditect-plugin.version>1.3.0.Final</moditect-plugin.version>
