@@ -770,6 +770,7 @@
             <java>
               <includes>
                 <include>src/*/java/**/*.java</include>
+                <include>ports/*.java</include>
               </includes>
               <googleJavaFormat>
                 <version>${google-java-format.version}</version>

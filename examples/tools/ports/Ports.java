@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The measurements of the script {@code run}. The argument is the port that the engine publishes. */
+/**
+ * The measurements of the script {@code run}. The argument is the port that the engine publishes.
+ */
 public class Ports {
   private static final int RUNS = 5;
   private static final int PORT = 7000;
@@ -39,7 +41,8 @@ public class Ports {
           add("MB/s: " + port.getKey(), download(port.getValue()));
         }
         Faults faults = faulty.faults();
-        try (var slow = faults.between(Faults.APPLICATION, "server").latency(Duration.ofMillis(1))) {
+        try (var slow =
+            faults.between(Faults.APPLICATION, "server").latency(Duration.ofMillis(1))) {
           add("MB/s under a fault: published port", download(published(faulty)));
           add("MB/s under a fault: address of the container", download(direct));
         }
