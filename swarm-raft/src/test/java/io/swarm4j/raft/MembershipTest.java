@@ -154,6 +154,20 @@ class MembershipTest {
   }
 
   @Test
+  void addingAManagerThatIsNotRunningAlsoFailsWhileClientsWrite() throws Exception {
+    group.found("a");
+    TestRaftMember leader = group.awaitLeader();
+
+    assertThatThrownBy(() -> leader.writeUntil(leader.log.add("ghost")))
+        .cause()
+        .isInstanceOf(UnavailableException.class);
+
+    group.restart("b");
+    leader.writeUntil(leader.log.add("b"));
+    assertThat(ids(leader)).containsExactly("a", "b");
+  }
+
+  @Test
   void leadershipIsHandedOver() throws Exception {
     group.found("a", "b", "c");
     TestRaftMember leader = group.awaitLeader();

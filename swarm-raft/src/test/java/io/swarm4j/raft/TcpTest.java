@@ -180,6 +180,21 @@ class TcpTest {
   }
 
   @Test
+  void deadNewcomerDoesNotBlockLaterChangesWhileClientsWrite() throws Exception {
+    found("a");
+    TestRaftMember leader = group.awaitLeader();
+    at(freeAddress(), "ghost");
+
+    assertThatThrownBy(() -> leader.writeUntil(leader.log.add("ghost")))
+        .cause()
+        .isInstanceOf(UnavailableException.class);
+
+    group.start(at(freeAddress(), "b"));
+    add("b");
+    assertThat(leader.log.members()).extracting(RaftMember::id).containsExactly("a", "b");
+  }
+
+  @Test
   void managerRejoinsAtAnotherAddress() throws Exception {
     found("a", "b", "c");
     group.awaitLeader().writeAndAwait("before");

@@ -1,5 +1,6 @@
 package io.swarm4j.raft;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.swarm4j.model.Cluster;
@@ -14,7 +15,9 @@ import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /** A Raft log with a minimal replica of the state, without a manager's other components. */
@@ -71,6 +74,21 @@ final class TestRaftMember implements Log.Replica, AutoCloseable {
   /** Raises the feature level of the state. */
   void writeAndAwait(int featureLevel) throws Exception {
     log.propose(entry(featureLevel)).toCompletableFuture().get(TIMEOUT.toSeconds(), SECONDS);
+  }
+
+  /**
+   * Writes ten entries per second until a change has ended, and throws if the change has failed.
+   */
+  void writeUntil(CompletionStage<Void> change) throws Exception {
+    CompletableFuture<Void> result = change.toCompletableFuture();
+    while (true) {
+      try {
+        result.get(100, MILLISECONDS);
+        return;
+      } catch (TimeoutException pending) {
+        writeAndAwait(1);
+      }
+    }
   }
 
   private synchronized LogEntry entry(int featureLevel) {

@@ -1,5 +1,6 @@
 package io.swarm4j.raft.internal.jvm;
 
+import io.swarm4j.raft.internal.ratis.SilentNewcomer;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.util.Comparator;
@@ -46,6 +47,7 @@ final class JvmAppender extends LogAppenderBase {
   private static final long RETRY_MILLIS = 50;
 
   private final JvmRpc rpc;
+  private final SilentNewcomer newcomer;
   private final CompletableFuture<LifeCycle.State> ended = new CompletableFuture<>();
   private final Semaphore wakeups = new Semaphore(0);
   private final AtomicReference<@Nullable Request> outstanding = new AtomicReference<>();
@@ -55,6 +57,7 @@ final class JvmAppender extends LogAppenderBase {
   JvmAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower, JvmRpc rpc) {
     super(server, leader, follower);
     this.rpc = rpc;
+    this.newcomer = new SilentNewcomer(server, leader);
   }
 
   @Override
@@ -118,6 +121,7 @@ final class JvmAppender extends LogAppenderBase {
         wakeups.drainPermits();
       }
       getLeaderState().checkHealth(getFollower());
+      newcomer.check(getFollower());
     }
   }
 

@@ -68,7 +68,8 @@ public final class CommitNotifier implements AutoCloseable {
         @Override
         public LogAppender newLogAppender(
             RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-          Confirmations confirmations = new Confirmations(leader);
+          Confirmations confirmations =
+              new Confirmations(leader, new SilentNewcomer(division, leader)::check);
           LogAppender appender = super.newLogAppender(division, confirmations, follower);
           notifier.appenders.removeIf(old -> old.getFollowerId().equals(follower.getId()));
           notifier.appenders.add(appender);

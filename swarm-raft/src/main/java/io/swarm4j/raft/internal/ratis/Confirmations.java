@@ -3,6 +3,7 @@ package io.swarm4j.raft.internal.ratis;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -32,13 +33,20 @@ final class Confirmations implements LeaderState {
   private static final int MAX_UNANSWERED = 1024;
 
   private final LeaderState leader;
+  private final Consumer<FollowerInfo> furtherCheck;
   private final NavigableMap<Long, Request> unanswered = new TreeMap<>();
   private @Nullable Timestamp confirmed;
 
   private record Request(long term, Timestamp made) {}
 
-  Confirmations(LeaderState leader) {
+  /**
+   * Wraps the leader's state.
+   *
+   * @param furtherCheck runs whenever the appender checks the health of its follower
+   */
+  Confirmations(LeaderState leader, Consumer<FollowerInfo> furtherCheck) {
     this.leader = leader;
+    this.furtherCheck = furtherCheck;
   }
 
   /**
@@ -87,6 +95,7 @@ final class Confirmations implements LeaderState {
   @Override
   public void checkHealth(FollowerInfo follower) {
     leader.checkHealth(follower);
+    furtherCheck.accept(follower);
   }
 
   @Override

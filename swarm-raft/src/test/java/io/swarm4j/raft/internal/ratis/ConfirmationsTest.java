@@ -22,7 +22,8 @@ class ConfirmationsTest {
                   getClass().getClassLoader(),
                   new Class<?>[] {LeaderState.class},
                   (proxy, method, args) ->
-                      AppendEntriesRequestProto.newBuilder().setLeaderTerm(TERM).build()));
+                      AppendEntriesRequestProto.newBuilder().setLeaderTerm(TERM).build()),
+          follower -> {});
 
   @ParameterizedTest
   @CsvSource({

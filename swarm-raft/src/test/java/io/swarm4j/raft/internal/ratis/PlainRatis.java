@@ -42,6 +42,7 @@ final class PlainRatis implements AutoCloseable {
 
   final RaftGroupId group = RaftGroupId.valueOf(UUID.randomUUID());
   Supplier<StateMachine> stateMachines = Readable::new;
+  TimeDuration stagingTimeout = NEVER.multiply(6);
   private final Path directory;
   private final List<RaftPeer> peers = new ArrayList<>();
   private final List<RaftServer> servers = new ArrayList<>();
@@ -100,6 +101,7 @@ final class PlainRatis implements AutoCloseable {
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, first.multiply(2));
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, id.equals("a") ? TWO_HEARTBEATS : NEVER);
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, NEVER.multiply(2));
+    RaftServerConfigKeys.setStagingTimeout(properties, stagingTimeout);
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);

@@ -29,10 +29,13 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -191,6 +194,30 @@ class RatisBehaviourTest {
                 .getSuccess())
         .as(needs(StaleVoters.class))
         .isFalse();
+  }
+
+  @Test
+  void leaderThatReplicatesKeepsAddingASilentMemberAfterItsTimeout() throws Exception {
+    ratis.stagingTimeout = TimeDuration.ONE_MILLISECOND;
+    RaftServer.Division leader = ratis.of("a").lead();
+    try (ServerSocket silent = ratis.reserve("b")) {
+      String address = "127.0.0.1:" + silent.getLocalPort();
+      List<RaftPeer> both =
+          List.of(leader.getPeer(), RaftPeer.newBuilder().setId("b").setAddress(address).build());
+
+      var added =
+          leader
+              .getRaftServer()
+              .setConfigurationAsync(
+                  new SetConfigurationRequest(
+                      ClientId.randomId(), leader.getId(), ratis.group, 1, both));
+
+      assertStays(
+          SilentNewcomer.class,
+          () ->
+              ratis.submit(leader, RaftClientRequest.writeRequestType()).get().isSuccess()
+                  && !added.isDone());
+    }
   }
 
   @Test
