@@ -18,6 +18,7 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
@@ -104,7 +105,10 @@ class SwarmExtensionTest {
     List<Throwable> failures = new ArrayList<>();
     LauncherDiscoveryRequest request =
         tests.apply(LauncherDiscoveryRequestBuilder.request()).build();
-    LauncherFactory.create()
+    // The project's own listeners would count a fixture that is skipped on purpose as a skipped
+    // test.
+    LauncherFactory.create(
+            LauncherConfig.builder().enableTestExecutionListenerAutoRegistration(false).build())
         .execute(
             request,
             new TestExecutionListener() {
