@@ -13,7 +13,7 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-api</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
   </dependencies>
 

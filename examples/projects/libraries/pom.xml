@@ -25,7 +25,7 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm4j-spring-boot-starter</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -17,7 +17,7 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-embedded</artifactId>
-      <version>0.7.0-SNAPSHOT</version>
+      <version>0.8.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
