@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -21,7 +22,7 @@ import java.util.zip.ZipInputStream;
  * @param version the version number, which is also the name of the resource directory
  */
 record Released(String version) {
-  static final Released LATEST = new Released("0.6.0");
+  static final Released LATEST = new Released("0.7.0");
 
   static List<Released> all() {
     return List.of(
@@ -30,6 +31,7 @@ record Released(String version) {
         new Released("0.3.0"),
         new Released("0.4.0"),
         new Released("0.5.0"),
+        new Released("0.6.0"),
         LATEST);
   }
 
@@ -41,7 +43,7 @@ record Released(String version) {
   /** Returns the first release with the level and the latest one, or weekly also those between. */
   private static List<Released> sinceLevel(int level) {
     List<Released> releases = all().subList(level - 1, all().size());
-    return Repetitions.of(List.of(releases.get(0), LATEST), releases);
+    return Repetitions.of(Stream.of(releases.get(0), LATEST).distinct().toList(), releases);
   }
 
   static List<Released> sinceLevel1() {
@@ -62,6 +64,10 @@ record Released(String version) {
 
   static List<Released> sinceLevel5() {
     return sinceLevel(5);
+  }
+
+  static List<Released> sinceLevel7() {
+    return sinceLevel(7);
   }
 
   InputStream open(String name) {
