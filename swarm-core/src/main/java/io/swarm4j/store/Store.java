@@ -2,6 +2,7 @@ package io.swarm4j.store;
 
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.internal.DiskFullException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
@@ -101,8 +102,8 @@ public final class Store implements AutoCloseable {
   }
 
   /**
-   * Returns the failure that has stopped the log, if any. After a failure, the state is no longer
-   * updated. May be called on any thread.
+   * Returns the failure that has stopped the log, if any. The state is not updated while the
+   * failure lasts. May be called on any thread.
    */
   public Optional<UnavailableException> failure() {
     return Optional.ofNullable(failure);
@@ -351,6 +352,9 @@ public final class Store implements AutoCloseable {
 
     @Override
     public void termBegan(long term) {
+      if (failure instanceof DiskFullException) {
+        failure = null;
+      }
       inOrder(
           () -> {
             newestTerm = Math.max(newestTerm, term);

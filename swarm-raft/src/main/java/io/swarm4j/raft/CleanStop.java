@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.internal.TextChecksum;
@@ -24,8 +25,7 @@ import java.util.Locale;
  */
 final class CleanStop {
 
-  private static final List<String> WITHOUT_CHECKSUM =
-      List.of(LogFiles.VOTES, LogFiles.CONFIGURATION);
+  private static final List<String> WITHOUT_CHECKSUM = List.of(LogFiles.VOTES, VoterFiles.NAME);
 
   private CleanStop() {}
 
@@ -57,8 +57,7 @@ final class CleanStop {
   /**
    * Checks a Raft group's files against the record of the last clean shutdown, if there is one.
    *
-   * @throws CorruptDataException if entries are missing or a file has changed; the message names
-   *     the file
+   * @throws CorruptDataException if entries are missing; the message names the file
    */
   static void verify(Path group, LogFiles.End now) throws IOException {
     Path file = file(group);
@@ -80,11 +79,14 @@ final class CleanStop {
               DamageErrors.REMEDY,
               file));
     }
-    for (int i = 0; i < WITHOUT_CHECKSUM.size(); i++) {
-      Path other = group.resolve(LogFiles.ENTRIES).resolve(WITHOUT_CHECKSUM.get(i));
-      if (!checksum(other).equals(lines.get(2 + i))) {
-        throw DamageErrors.of(other, new IOException("it has changed since the manager stopped"));
-      }
+  }
+
+  /** Checks that the file with the vote or the voters is unchanged since a clean shutdown. */
+  static void verifyUnchanged(Path group, String name) throws IOException {
+    Path other = group.resolve(LogFiles.ENTRIES).resolve(name);
+    if (Files.exists(file(group))
+        && !checksum(other).equals(read(file(group)).get(2 + WITHOUT_CHECKSUM.indexOf(name)))) {
+      throw DamageErrors.of(other, new IOException("it has changed since the manager stopped"));
     }
   }
 
@@ -97,7 +99,12 @@ final class CleanStop {
       }
       return text.lines().toList();
     } catch (IOException damage) {
-      throw DamageErrors.of(file, damage);
+      throw new CorruptDataException(
+          file
+              + " is damaged: "
+              + damage.getMessage()
+              + ". It records only where the log ended, so delete this file",
+          damage);
     }
   }
 

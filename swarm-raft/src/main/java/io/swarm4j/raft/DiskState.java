@@ -1,6 +1,7 @@
 package io.swarm4j.raft;
 
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.raft.internal.ratis.GroupFolders;
@@ -50,7 +51,6 @@ final class DiskState {
         MemberFile.read(directory)
             .orElseThrow(
                 () -> new NotFoundException(directory + " does not contain a manager's log"));
-    this.members.addAll(member.founders());
   }
 
   /**
@@ -94,9 +94,31 @@ final class DiskState {
     return member;
   }
 
-  /** Returns the ids of the managers in the newest Raft configuration. */
+  /**
+   * Returns the ids of the managers in the newest Raft configuration. If the configuration is lost,
+   * returns the managers that may be voters.
+   */
   List<String> members() {
-    return List.copyOf(members);
+    if (!members.isEmpty()) {
+      return List.copyOf(members);
+    }
+    return state.nodes().isEmpty() ? member.founders() : possibleVoters(state);
+  }
+
+  /**
+   * Returns the managers in a state. A node is a manager before it votes, and until it no longer
+   * votes.
+   */
+  static List<String> possibleVoters(View state) {
+    return state.nodes().stream()
+        .filter(
+            node ->
+                node.role() == Node.NodeRole.MANAGER
+                    || node.spec().role() == Node.NodeRole.MANAGER
+                    || node.manager() != null)
+        .map(node -> node.id().toString())
+        .sorted()
+        .toList();
   }
 
   View state() {
@@ -174,7 +196,7 @@ final class DiskState {
 
   private void takeMembers(LogEntryProto entry) {
     RaftConfigurationProto configuration = entry.getConfigurationEntry();
-    if (configuration.getPeersCount() > 0 && entry.getIndex() >= membersIndex) {
+    if (entry.getIndex() >= membersIndex) {
       membersIndex = entry.getIndex();
       members.clear();
       configuration.getPeersList().forEach(peer -> members.add(peer.getId().toStringUtf8()));

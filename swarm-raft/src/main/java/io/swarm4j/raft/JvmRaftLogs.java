@@ -81,7 +81,8 @@ public final class JvmRaftLogs implements ReplicatedLogs {
                   .keys(vault)
                   .missingKeys(() -> newest(logs))
                   .time(time)
-                  .build()));
+                  .build(),
+              /* fixedVoters= */ true));
     }
     return logs;
   }

@@ -1,7 +1,8 @@
 package io.swarm4j.raft;
 
+import io.swarm4j.raft.internal.ratis.VoteFile;
+import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.CorruptDataException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.DirectoryStream;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
  * missing or damaged.
  *
  * <p>Ratis ignores unknown files, and formats a directory that has no metadata. Either behaviour
- * would silently turn a damaged log into an empty log.
+ * would silently turn a damaged log into an empty log. The term, the vote and the voters are
+ * checked by {@link MetadataRepair}, because a backup or a recovery does not need them.
  *
  * @param snapshot the newest snapshot, or null if there is none
  * @param segments the log segments, in index order
- * @param configuration the last applied configuration entry, or null if there is none
+ * @param configuration the last applied configuration entry, or null if it is missing or damaged
  * @param end the last readable entry
  */
 record LogFiles(
@@ -43,9 +44,8 @@ record LogFiles(
 
   static final String SNAPSHOTS = "sm";
   static final String ENTRIES = "current";
-  static final String VOTES = "raft-meta";
-  static final String CONFIGURATION = VOTES + ".conf";
-  private static final String CHECKSUM = ".md5";
+  static final String VOTES = VoteFile.NAME;
+  static final String CHECKSUM = ".md5";
 
   /**
    * Name prefix of the directory to which Ratis moves the previous snapshots while it installs a
@@ -79,7 +79,7 @@ record LogFiles(
    */
   static LogFiles of(Path group) throws IOException {
     Path entries = group.resolve(ENTRIES);
-    for (Path part : List.of(group, entries, entries.resolve(VOTES))) {
+    for (Path part : List.of(group, entries)) {
       if (Files.notExists(part)) {
         throw DamageErrors.missing(part.toString());
       }
@@ -100,13 +100,9 @@ record LogFiles(
     }
     segments.sort(Comparator.comparing(LogSegmentPath::getStartEnd));
     Path snapshot = newestSnapshot(snapshotFolder(group));
-    requireVotes(entries.resolve(VOTES));
+
     LogFiles files =
-        new LogFiles(
-            snapshot,
-            segments,
-            configuration(entries.resolve(CONFIGURATION)),
-            end(group, snapshot, segments));
+        new LogFiles(snapshot, segments, VoterFiles.read(group), end(group, snapshot, segments));
     try {
       files.requireNoGap(group);
     } catch (CorruptDataException gap) {
@@ -147,19 +143,6 @@ record LogFiles(
    */
   static boolean isGroupWithVotes(Path folder) {
     return Files.exists(folder.resolve(ENTRIES).resolve(VOTES));
-  }
-
-  private static void requireVotes(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
-    try {
-      Properties votes = new Properties();
-      votes.load(new ByteArrayInputStream(bytes));
-      if (!votes.getProperty("term", "").matches("\\d{1,18}") || !votes.containsKey("votedFor")) {
-        throw new IOException("it lacks the term or the vote");
-      }
-    } catch (IOException | IllegalArgumentException damage) {
-      throw DamageErrors.of(file, damage);
-    }
   }
 
   /**
@@ -269,13 +252,15 @@ record LogFiles(
   /**
    * Syncs the log segment that was being written. After a crash of the process, its last entries
    * may be only in the operating system's cache, but Ratis regards all entries that it reads as
-   * durable.
+   * durable. The bytes are written again first, because Linux regards the pages of a failed sync as
+   * clean.
    */
   static void syncOpenSegments(Path group) throws IOException {
     try (DirectoryStream<Path> segments =
         Files.newDirectoryStream(group.resolve(ENTRIES), "log_inprogress_*")) {
       for (Path segment : segments) {
         try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+          file.write(Files.readAllBytes(segment));
           file.getFD().sync();
         }
       }
@@ -326,18 +311,6 @@ record LogFiles(
    */
   static TermIndex lastEntryOf(Path snapshot) {
     return SimpleStateMachineStorage.getTermIndexFromSnapshotFile(snapshot.toFile());
-  }
-
-  private static @Nullable LogEntryProto configuration(Path file) throws IOException {
-    if (!Files.exists(file)) {
-      return null;
-    }
-    byte[] bytes = Files.readAllBytes(file);
-    try {
-      return LogEntryProto.parseFrom(bytes);
-    } catch (IOException damage) {
-      throw DamageErrors.of(file, damage);
-    }
   }
 
   private void requireNoGap(Path group) {

@@ -4,6 +4,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.raft.internal.ratis.DiskSpace;
 import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.ReplicatedLog;
@@ -20,7 +21,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +45,12 @@ import org.slf4j.LoggerFactory;
 public final class RaftLog implements ReplicatedLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
 
+  /** How long a manager whose disk was full waits before each attempt to resume, in seconds. */
+  private static final long RESUME_DELAY_SECONDS = 1;
+
   private final RaftOptions options;
+  private final boolean fixedVoters;
+  private final CountDownLatch closing = new CountDownLatch(1);
   private final Seal seal;
   private final Proposals proposals;
   private final ThreadFactory changes;
@@ -64,6 +72,12 @@ public final class RaftLog implements ReplicatedLog {
    * called.
    */
   public RaftLog(RaftOptions options) {
+    this(options, false);
+  }
+
+  /** Creates a log whose group, if {@code fixedVoters} is true, never adds or removes a member. */
+  RaftLog(RaftOptions options, boolean fixedVoters) {
+    this.fixedVoters = fixedVoters;
     this.options = options;
     this.seal = new Seal(options.keys().ring(), Chance.secure(), this::missingKeys);
     this.proposals = new Proposals(this::send, seal, this::stepDown);
@@ -170,37 +184,73 @@ public final class RaftLog implements ReplicatedLog {
     start(new ResumedReplica(replica));
   }
 
-  private void start(Replica replica) {
+  private RaftNode start(Replica replica) {
     synchronized (lifeCycle) {
-      RaftNode starting = new RaftNode(options, replica, seal, proposals, () -> reopen(replica));
+      RaftNode starting =
+          new RaftNode(
+              options, replica, seal, proposals, ended -> reopen(ended, replica), fixedVoters);
       synchronized (this) {
         node = starting;
       }
       starting.start();
+      return starting;
     }
   }
 
   /**
-   * Restarts this manager's Ratis server. Ratis closes the server when the manager is not a member
-   * of the Raft group. The server must keep running, so that a leader can still add the manager to
-   * the group.
+   * Restarts this manager's Ratis server as soon as its disk has room. Ratis also closes the server
+   * when the manager is not a member of the Raft group. The server must keep running, so that a
+   * leader can still add the manager to the group.
    */
-  private void reopen(Replica replica) {
-    synchronized (lifeCycle) {
-      RaftNode ended;
-      synchronized (this) {
-        ended = closed ? null : node;
-      }
-      if (ended == null) {
+  private void reopen(RaftNode ended, Replica replica) {
+    ended.close();
+    if (!ended.hasFailed()) {
+      LOG.info("manager {} is not in the group; it waits until a leader adds it", options.id());
+      if (tryToResume(ended, replica)) {
         return;
       }
-      LOG.info("manager {} is not in the group; it waits until a leader adds it", options.id());
-      ended.close();
+    }
+    try {
+      while (!closing.await(RESUME_DELAY_SECONDS, TimeUnit.SECONDS)
+          && !tryToResume(ended, replica)) {
+        LOG.debug("the disk of manager {} is still full", options.id());
+      }
+    } catch (InterruptedException stop) {
+      replica.failed(RaftFailures.ended(options.id(), stop));
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Opens the log again, and returns false if the attempt must be repeated because the disk is
+   * full.
+   */
+  private boolean tryToResume(RaftNode ended, Replica replica) {
+    synchronized (lifeCycle) {
+      synchronized (this) {
+        if (closed || node != ended) {
+          return true;
+        }
+      }
       try {
-        start(replica);
-      } catch (SwarmException failed) {
-        LOG.error("manager {} could not open its log again", options.id(), failed);
+        if (MemberFile.isMissing(options.directory())) {
+          // A member must never continue under its id with an empty log.
+          throw DamageErrors.missing("the log in " + options.directory());
+        }
+        start(replica).reportResumption();
+        LOG.info("manager {} has opened its log again", options.id());
+        return true;
+      } catch (RuntimeException | Error failed) {
+        if (DiskSpace.isFull(options.directory(), failed)) {
+          synchronized (this) {
+            node = ended;
+          }
+          replica.failed(DiskSpace.lost(options.id(), options.directory(), failed));
+          return false;
+        }
         replica.failed(RaftFailures.ended(options.id(), failed));
+        LOG.error("manager {} could not open its log again", options.id(), failed);
+        return true;
       }
     }
   }
@@ -256,11 +306,12 @@ public final class RaftLog implements ReplicatedLog {
   }
 
   /**
-   * Returns a description of the problem if this member's disk has stalled. A leader with a stalled
-   * disk transfers leadership if the other members can write, and the member resumes automatically
-   * when the disk responds again. Does not block.
+   * Returns a description of the problem if this member's disk has stalled, or if the member
+   * applies no entries or does not know its voters. A leader with a stalled disk transfers
+   * leadership if the other members can write, and the member resumes automatically when the disk
+   * responds again. Does not block.
    *
-   * @return the description, or an empty optional if the disk is responsive or the log is not open
+   * @return the description, or an empty optional if the member works or the log is not open
    * @since 0.4.0
    */
   public synchronized Optional<String> trouble() {
@@ -377,6 +428,7 @@ public final class RaftLog implements ReplicatedLog {
       }
       closed = true;
     }
+    closing.countDown();
     proposals.end("the log of manager " + options.id() + " is closed", null);
     synchronized (lifeCycle) {
       RaftNode open;

@@ -20,20 +20,18 @@ import io.swarm4j.raft.internal.ratis.PeerConnections;
 import io.swarm4j.raft.internal.ratis.QuorumCheck;
 import io.swarm4j.raft.internal.ratis.RatisDisk;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
+import io.swarm4j.raft.internal.ratis.RatisInternals;
 import io.swarm4j.raft.internal.ratis.SharedThreads;
 import io.swarm4j.raft.internal.ratis.StaleVoters;
+import io.swarm4j.raft.internal.ratis.ThreadWatch;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
-import io.swarm4j.raft.internal.ratis.VotingFloor;
+import io.swarm4j.raft.internal.ratis.VoteFile;
+import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.Log.Replica;
-import io.swarm4j.store.file.DirectoryLock;
-import io.swarm4j.store.file.StorageException;
-import io.swarm4j.store.internal.DirectorySync;
+import io.swarm4j.store.internal.DiskFullException;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Loop;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -43,8 +41,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -82,6 +82,7 @@ final class RaftNode implements AutoCloseable {
 
   private final RaftOptions options;
   private final RaftGroupId group;
+  private final MemberDirectory directory;
   private final ReplicaStateMachine stateMachine;
   private final Events events;
   private final ClientId client = ClientId.randomId();
@@ -92,6 +93,7 @@ final class RaftNode implements AutoCloseable {
   private @Nullable RaftServer server;
   private volatile @Nullable Division division;
   private volatile @Nullable QuorumCheck quorum;
+  private volatile @Nullable ThreadWatch threadWatch;
   private final AtomicReference<@Nullable UnavailableException> lost = new AtomicReference<>();
   private volatile boolean closing;
   private volatile boolean diskStalled;
@@ -100,10 +102,20 @@ final class RaftNode implements AutoCloseable {
    * Creates a member of the Raft group, but does not start it.
    *
    * @param reopen a callback that replaces this instance with a new one. It runs on a separate
-   *     thread if Ratis shuts this member down at a time when the member is not part of the group
+   *     thread if the disk was full, or if Ratis shuts this member down at a time when the member
+   *     is not part of the group
+   * @param fixedVoters whether the group never has other voters than the founders in the options
    */
-  RaftNode(RaftOptions options, Replica replica, Seal seal, Proposals proposals, Runnable reopen) {
+  RaftNode(
+      RaftOptions options,
+      Replica replica,
+      Seal seal,
+      Proposals proposals,
+      Consumer<RaftNode> reopen,
+      boolean fixedVoters) {
     HostGuard.install();
+    RatisInternals.resolve();
+    this.directory = new MemberDirectory(options, fixedVoters);
     this.options = options;
     this.events = new Events(reopen);
     this.group = RaftGroupId.valueOf(options.group());
@@ -124,7 +136,7 @@ final class RaftNode implements AutoCloseable {
    * again.
    */
   synchronized void start() {
-    lockDirectory();
+    addCleanup(directory.lock());
     try {
       startServer();
     } catch (RuntimeException | Error failed) {
@@ -133,34 +145,18 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
-  /**
-   * Locks the directory until this member is closed. The lock of Ratis is not enough, because a
-   * refused second server in this process would release it.
-   */
-  private void lockDirectory() {
-    DirectoryLock lock;
-    try {
-      // Checks first, so that a foreign directory or that of a newer version is left unchanged.
-      newMember().verify(options.directory());
-      lock = DirectoryLock.take(Files.createDirectories(options.directory()));
-    } catch (StorageException inUse) {
-      throw RaftFailures.inUse(options, inUse);
-    } catch (IOException failed) {
-      throw RaftFailures.ofStart(options, failed);
-    }
-    addCleanup(
-        () -> {
-          try {
-            lock.close();
-          } catch (IOException failed) {
-            LOG.warn("the lock on {} was not released cleanly", options.directory(), failed);
-          }
-        });
+  /** Tells the replica that this member works again after a failure of its predecessor. */
+  void reportResumption() {
+    stateMachine.reportTerm(appliedTerm());
+  }
+
+  /** Checks whether this member has stopped because of a failure. */
+  boolean hasFailed() {
+    return lost.get() != null;
   }
 
   private void startServer() {
-    List<String> founders = prepareDirectory().founders();
-    DiskSpace.check(options.directory());
+    List<String> founders = directory.prepare(this::peer);
     if (options.transport() instanceof RaftTransport.Tcp tcp) {
       BindCheck.check(tcp.bind());
       TransportInitializer.run();
@@ -173,6 +169,7 @@ final class RaftNode implements AutoCloseable {
     LeaderWatch watch = new LeaderWatch();
     DuplicateAppendFilter known = new DuplicateAppendFilter();
     DurableReplies durable = new DurableReplies();
+    ThreadGroup threads = new ThreadGroup("swarm-raft-" + options.id());
     StaleVoters votes = new StaleVoters();
     OpenConnections.Inbound inbound = new OpenConnections.Inbound();
     try {
@@ -190,7 +187,7 @@ final class RaftNode implements AutoCloseable {
                   RatisSettings.parameters(
                       options, commits, votes, inbound, durable, watch, known, late))
               .setOption(RaftStorage.StartupOption.RECOVER)
-              .setThreadGroup(new ThreadGroup("swarm-raft-" + options.id()))
+              .setThreadGroup(threads)
               .build();
       server = built;
       durable.begin(built, group);
@@ -214,6 +211,7 @@ final class RaftNode implements AutoCloseable {
       addCleanup(
           new DiskWatch(new RatisDisk(own.ratis()), options.timing().diskTimeout(), disk, events)
               ::close);
+      threadWatch = new ThreadWatch(threads, () -> awaitedEntry(own), disk, events::applyFailed);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         Loop loop = options.time().newLoop("swarm-raft-" + options.id() + "-peers");
         OpenConnections open =
@@ -231,6 +229,11 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
+  private long awaitedEntry(Division own) {
+    long next = stateMachine.getLastAppliedTermIndex().getIndex() + 1;
+    return next > own.lastCommitted() || diskStalled || stateMachine.isCatchingUp() ? -1 : next;
+  }
+
   /**
    * Registers the gRPC target name of every known Raft member with the Ratis transport, now and
    * whenever the address book changes. The transport keeps the first target name that it receives
@@ -242,31 +245,6 @@ final class RaftNode implements AutoCloseable {
         () -> transport.addRaftPeers(book.all().keySet().stream().map(this::peer).toList());
     addCleanup(book.onChange(add));
     add.run();
-  }
-
-  /**
-   * Checks that the data directory belongs to this Raft member and is intact. Only then does it
-   * repair the writes and the renames of folders that a crash may have interrupted. Returns the
-   * stored {@link MemberFile}, or a new one if the directory is new.
-   */
-  private MemberFile prepareDirectory() {
-    Path directory = options.directory();
-    try {
-      Optional<MemberFile> found = newMember().verify(directory);
-      if (found.isPresent()) {
-        Path folder = GroupFolders.of(directory, options.group());
-        LogFiles.of(folder).dropTornTail(folder);
-        LogFiles.restoreSnapshots(folder);
-      }
-      GroupFolders.tidy(Files.createDirectories(directory), options.group());
-      return found.orElseGet(this::newMember);
-    } catch (IOException failed) {
-      throw RaftFailures.ofStart(options, failed);
-    }
-  }
-
-  private MemberFile newMember() {
-    return new MemberFile(options.id(), options.group(), options.founders());
   }
 
   /**
@@ -299,9 +277,13 @@ final class RaftNode implements AutoCloseable {
   private void fail(UnavailableException failure) {
     // Records the failure, which makes this Raft member reject all further reads.
     if (!closing && lost.compareAndSet(null, failure)) {
-      LOG.error("{}", failure.getMessage(), failure.getCause());
       stateMachine.failed(failure);
-      runOnNewThread("lost", this::close);
+      if (failure instanceof DiskFullException) {
+        events.replaceMember();
+      } else {
+        runOnNewThread("lost", this::close);
+      }
+      LOG.error("{}", failure.getMessage(), failure.getCause());
     }
   }
 
@@ -312,39 +294,25 @@ final class RaftNode implements AutoCloseable {
   /** Handles the events that the state machine and the watchdogs report for this member. */
   private final class Events
       implements ReplicaStateMachine.Member, MemberWatch.Findings, DiskWatch.Findings {
-    private final Runnable reopen;
+    private final Consumer<RaftNode> reopen;
+    private final AtomicBoolean replaced = new AtomicBoolean();
     private final CommitMark mark =
         new CommitMark(options.directory().resolve(options.group().toString()));
 
-    Events(Runnable reopen) {
+    Events(Consumer<RaftNode> reopen) {
       this.reopen = reopen;
     }
 
-    @Override
-    public void storageOpened() throws IOException {
-      Path folder = GroupFolders.of(options.directory(), options.group());
-      CleanStop.delete(folder);
-      if (MemberFile.isMissing(options.directory())) {
-        if (options.founders().isEmpty()) {
-          VotingFloor.awaitLeader(folder);
-        }
-        DirectorySync.sync(folder.resolve(LogFiles.ENTRIES));
-        DirectorySync.sync(folder);
-        newMember().write(options.directory());
+    void replaceMember() {
+      if (!replaced.getAndSet(true)) {
+        runOnNewThread("reopen", () -> reopen.accept(RaftNode.this));
       }
-      LogFiles.syncOpenSegments(folder);
     }
 
-    /** Makes the term durable, which Ratis has stored by renaming a file. */
     @Override
-    public void leaderChanged() {
-      try {
-        DirectorySync.sync(
-            GroupFolders.of(options.directory(), options.group()).resolve(LogFiles.ENTRIES));
-      } catch (IOException failed) {
-        logFailed(failed);
-        throw new UncheckedIOException(failed);
-      }
+    public void storageOpened(RaftStorage storage) throws IOException {
+      VoteFile.install(storage, this::logFailed);
+      directory.opened();
     }
 
     @Override
@@ -376,7 +344,11 @@ final class RaftNode implements AutoCloseable {
 
     @Override
     public void applyFailed(Throwable cause) {
-      fail(RaftFailures.ended(options.id(), cause));
+      if (DiskSpace.isFull(options.directory(), cause)) {
+        logFailed(cause);
+      } else {
+        fail(RaftFailures.ended(options.id(), cause));
+      }
     }
 
     @Override
@@ -406,12 +378,18 @@ final class RaftNode implements AutoCloseable {
     @Override
     public void closedOutsideGroup() {
       if (!closing && lost.get() == null) {
-        runOnNewThread("reopen", reopen);
+        replaceMember();
       }
     }
 
     @Override
     public void stalled() {
+      Thread writer = stateMachine.logWriter();
+      if (writer != null && ThreadWatch.hasEnded(writer)) {
+        applyFailed(
+            new IllegalStateException(
+                "the thread that writes its log has ended, for example because the heap was full"));
+      }
       diskStalled = true;
       trouble().ifPresent(LOG::warn);
     }
@@ -434,19 +412,44 @@ final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Returns a description of the problem if this member's disk has stalled, or otherwise an empty
-   * optional.
+   * Returns a description of the problem if this member cannot work at the moment, or otherwise an
+   * empty optional.
    */
   Optional<String> trouble() {
-    return diskStalled && lost.get() == null
+    Division own = division;
+    ThreadWatch watch = threadWatch;
+    if (hasFailed() || own == null || watch == null) {
+      return Optional.empty();
+    }
+    if (watch.isStuck()) {
+      return Optional.of(
+          "manager "
+              + options.id()
+              + " applies no more entries of its log. Check the disk of "
+              + options.directory()
+              + ", take a thread dump, and restart the node if the problem lasts");
+    }
+    if (own.ratis().getRaftConf().getCurrentPeers().isEmpty()
+        && own.ratis().getRaftConf().getLogEntryIndex() >= 0) {
+      return Optional.of(
+          "manager "
+              + options.id()
+              + " confirms nothing, because the file "
+              + VoterFiles.NAME
+              + " in "
+              + options.directory()
+              + " has lost the list of voters. Start the other managers, whose leader sends that list. If they cannot elect a leader, force a new cluster as docs/recovery.md describes");
+    }
+    return diskStalled
         ? Optional.of(
             String.format(
                 Locale.ROOT,
-                "manager %s cannot write its log: the disk of %s has completed no write for more"
+                "manager %s cannot write its log: the disk of %s %s for more"
                     + " than %d s. The manager resumes when the disk responds again; check the"
                     + " disk",
                 options.id(),
                 options.directory(),
+                DiskWatch.STALLED,
                 options.timing().diskTimeout().toSeconds()))
         : Optional.empty();
   }

@@ -24,7 +24,6 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
-import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -155,7 +154,19 @@ final class RaftSnapshots implements AutoCloseable {
     storage.init(raft);
     folder = raft.getStorageDir().getStateMachineDir().toPath();
     received = raft.getStorageDir().getTmpDir().toPath();
-    LocalFiles.deleteTree(received);
+    Files.deleteIfExists(CommitMark.file(raft.getStorageDir().getRoot().toPath()));
+  }
+
+  /**
+   * Deletes the incompletely received snapshots of a stopped member, which may have filled its
+   * disk.
+   */
+  static void deleteIncomplete(Path group) throws IOException {
+    for (Path file : FileTrees.list(group.resolve("tmp"))) {
+      if (Files.isDirectory(file)) {
+        LocalFiles.deleteTree(file);
+      }
+    }
   }
 
   /**
@@ -352,12 +363,16 @@ final class RaftSnapshots implements AutoCloseable {
   private long write(TermIndex at, View state) throws IOException {
     Path target = storage.getSnapshotFile(at.getTerm(), at.getIndex()).toPath();
     Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
-    MD5Hash digest = format.write(temporary, state);
-    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-    MD5FileUtil.saveMD5File(target.toFile(), digest);
-    // Sync first, because the files that this snapshot replaces may be deleted as soon as it is
-    // registered.
-    DirectorySync.sync(folder());
+    MD5Hash digest;
+    try {
+      digest = format.write(temporary, state);
+      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+    // This also syncs the folder, which must happen before Ratis deletes the files that the
+    // snapshot replaces.
+    SnapshotFile.writeDigest(target, digest);
     storage.updateLatestSnapshot(
         new SingleFileSnapshotInfo(new FileInfo(target, digest), at.getTerm(), at.getIndex()));
     return Files.size(target);

@@ -93,7 +93,7 @@ final class RatisSettings {
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, of(first.multipliedBy(2)));
     RaftServerConfigKeys.setStagingTimeout(properties, of(MAX_SILENCE_OF_A_NEWCOMER));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // Keeps Ratis from making the leader step down after a JVM pause of up to MAX_STANDSTILL, for
+    // Keeps Ratis from making the leader step down after a JVM pause of up to MAX_JVM_PAUSE, for
     // example for garbage collection. The leader continues unless another one has been elected.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(MAX_JVM_PAUSE));
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, of(MAX_JVM_PAUSE));

@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.seal.Seal;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +23,6 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftGroupMemberId;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -30,6 +30,7 @@ import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,8 +71,13 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private long revision;
   private boolean leading;
   private int featureLevel;
+  private volatile @Nullable RaftStorage storage;
 
-  /** Whether an entry or snapshot could not be applied. If so, no later entry may be applied. */
+  private volatile boolean awaitsKeys;
+
+  private volatile @Nullable Thread logWriter;
+
+  /** Whether the member has failed. If so, no later entry may be applied. */
   private volatile boolean halted;
 
   /**
@@ -81,10 +87,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   interface Member {
 
     /** Called after Ratis has opened the storage, and before it votes or appends an entry. */
-    void storageOpened() throws IOException;
-
-    /** Called before this member acts as a new leader, or answers a new leader. */
-    void leaderChanged();
+    void storageOpened(RaftStorage storage) throws IOException;
 
     /** Called when an entry has been committed. */
     void committed();
@@ -126,7 +129,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {
     super.initialize(server, group, storage);
-    member.storageOpened();
+    this.storage = storage;
+    member.storageOpened(storage);
     snapshots.open(storage);
     load();
   }
@@ -134,16 +138,19 @@ final class ReplicaStateMachine extends BaseStateMachine {
   @Override
   public void pause() {
     snapshots.syncReceived();
-    getLifeCycle().transition(LifeCycle.State.PAUSING);
-    getLifeCycle().transition(LifeCycle.State.PAUSED);
+    // The state machine is still paused if Ratis has failed to install the previous snapshot.
+    if (getLifeCycleState() != LifeCycle.State.PAUSED) {
+      getLifeCycle().transition(LifeCycle.State.PAUSING);
+      getLifeCycle().transition(LifeCycle.State.PAUSED);
+    }
   }
 
   @Override
   public void reinitialize() throws IOException {
-    snapshots.reopen();
     var unused =
         apply(
             () -> {
+              snapshots.reopen();
               load();
               return ACCEPTED;
             });
@@ -159,7 +166,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         rotation.restored(loaded.at().getIndex());
         trackFeatureLevel(loaded.state().cluster());
         replica.restore(loaded.state());
-        replica.termBegan(loaded.at().getTerm());
+        reportTerm(loaded.at().getTerm());
       }
       setLastAppliedTermIndex(loaded.at());
     }
@@ -230,21 +237,45 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private CompletableFuture<Message> apply(Step step) {
     for (int tries = 0; !halted; tries++) {
       try {
-        return CompletableFuture.completedFuture(step.run());
+        Message result = step.run();
+        awaitsKeys = false;
+        return CompletableFuture.completedFuture(result);
       } catch (KeysUnavailableException later) {
+        awaitsKeys = true;
         if (tries == 0) {
           LOG.warn(
               "manager {} is missing a data key and keeps trying to fetch it: {}",
               getId(),
               later.getMessage());
         }
-        halted = isStoppedWithin(KEYS_RETRY_MILLIS);
+        if (isStoppedWithin(KEYS_RETRY_MILLIS)) {
+          halted = true;
+        }
       } catch (IOException | RuntimeException failed) {
         halted = true;
         member.applyFailed(failed);
       }
     }
     return CompletableFuture.completedFuture(NOT_APPLIED);
+  }
+
+  /**
+   * Checks whether the state machine is loading a snapshot or waiting for a key, which may take
+   * long.
+   */
+  boolean isCatchingUp() {
+    return awaitsKeys || getLifeCycleState() != LifeCycle.State.RUNNING;
+  }
+
+  /** Notes the thread that writes the log, which calls this method before each sync. */
+  @Override
+  public CompletableFuture<Void> flush(long index) {
+    logWriter = Thread.currentThread();
+    return super.flush(index);
+  }
+
+  @Nullable Thread logWriter() {
+    return logWriter;
   }
 
   private boolean isStoppedWithin(long millis) {
@@ -369,22 +400,41 @@ final class ReplicaStateMachine extends BaseStateMachine {
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
+    RaftStorage opened = Objects.requireNonNull(storage);
+    try {
+      synchronized (opened) {
+        VoterFiles.store(
+            opened.getStorageDir().getRoot().toPath(),
+            LogEntryProto.newBuilder()
+                .setTerm(term)
+                .setIndex(index)
+                .setConfigurationEntry(configuration)
+                .build());
+      }
+    } catch (IOException failed) {
+      halted = true; // No snapshot may replace the entry.
+      member.logFailed(failed);
+    }
     // Ignores a Raft configuration whose term is 0. Such a configuration does not come from a log
     // entry. It comes from a snapshot that is not installed yet.
     if (!halted && term > 0 && index > getLastAppliedTermIndex().getIndex()) {
       member.committed();
       updateLastAppliedTermIndex(term, index);
-      synchronized (calls) {
-        // Reports the new term here, because every leader starts its term with a configuration
-        // entry.
-        replica.termBegan(term);
-      }
+      // Reports the new term here, because every leader starts its term with a configuration entry.
+      reportTerm(term);
     }
   }
 
-  @Override
-  public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
-    member.leaderChanged();
+  /**
+   * Reports a term to the replica, unless the member has failed. The report also ends an earlier
+   * failure.
+   */
+  void reportTerm(long term) {
+    synchronized (calls) {
+      if (!halted) {
+        replica.termBegan(term);
+      }
+    }
   }
 
   @Override
@@ -436,6 +486,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
    * the group.
    */
   void failed(UnavailableException why) {
+    halted = true;
     notifyNotLeader(List.of());
     synchronized (calls) {
       replica.failed(why);

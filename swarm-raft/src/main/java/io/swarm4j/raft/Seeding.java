@@ -22,7 +22,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
-import org.apache.ratis.util.MD5FileUtil;
 
 /** Creates the directories of the managers of a new Raft group that starts with a given state. */
 final class Seeding {
@@ -56,7 +55,7 @@ final class Seeding {
       Files.createDirectories(folder);
       Path snapshot = folder.resolve(SimpleStateMachineStorage.getSnapshotFileName(term, 0));
       MD5Hash digest = format.write(snapshot, state);
-      MD5FileUtil.saveMD5File(snapshot.toFile(), digest);
+      SnapshotFile.writeDigest(snapshot, digest);
       FileTrees.sync(directory);
     }
   }

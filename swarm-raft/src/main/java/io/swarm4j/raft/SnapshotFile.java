@@ -1,8 +1,11 @@
 package io.swarm4j.raft;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.NewerDataException;
 import io.swarm4j.store.View;
+import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.store.seal.SealedState;
 import java.io.FileOutputStream;
@@ -31,6 +34,17 @@ final class SnapshotFile {
       disk.getFD().sync();
     }
     return MD5Hash.newInstance(digest.digest());
+  }
+
+  /**
+   * Stores a snapshot's digest beside it, and syncs the folder. Ratis's writer can leave an empty
+   * file.
+   */
+  static void writeDigest(Path snapshot, MD5Hash digest) throws IOException {
+    String name = FileTrees.name(snapshot);
+    SafeFile.write(
+        snapshot.resolveSibling(name + LogFiles.CHECKSUM),
+        (digest + " *" + name + "\n").getBytes(UTF_8));
   }
 
   /**

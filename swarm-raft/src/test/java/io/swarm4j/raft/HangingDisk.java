@@ -18,12 +18,19 @@ final class HangingDisk extends TurboFilter {
   private final CompletableFuture<Void> hanging = new CompletableFuture<>();
   private final CompletableFuture<Void> released = new CompletableFuture<>();
   private volatile String manager;
+  private volatile Error error;
 
   /** Blocks the manager's syncs, and returns a future that completes when the first one hangs. */
   CompletableFuture<Void> hang(String id) {
     manager = id;
     logging.addTurboFilter(this);
     return hanging;
+  }
+
+  /** Ends the hanging log writer with an error. */
+  void end(Error cause) {
+    error = cause;
+    release();
   }
 
   void release() {
@@ -37,6 +44,9 @@ final class HangingDisk extends TurboFilter {
     if ("{}: flush {}".equals(text) && args[0].toString().startsWith(manager + "@")) {
       hanging.complete(null);
       released.join();
+      if (error != null) {
+        throw error;
+      }
     }
     return FilterReply.NEUTRAL;
   }

@@ -145,7 +145,6 @@ class LogFilesTest {
     "member, member",
     "*-*-*-*-*, is missing",
     "*/current, current",
-    "*/current/raft-meta, raft-meta",
     "*/current/log_*, entries 0 to",
     "*/current/log_0-*, entries 0 to"
   })
@@ -188,6 +187,39 @@ class LogFilesTest {
 
     try (TestRaftMember manager = open()) {
       assertThat(manager.has("confirmed")).isTrue();
+    }
+  }
+
+  @Test
+  void missingVoteIsRefusedByAStartButNotByARecovery() throws IOException {
+    delete(own, "*/current/raft-meta");
+
+    assertThatThrownBy(this::open)
+        .isInstanceOf(CorruptDataException.class)
+        .hasMessageContaining(folder.resolve("current/raft-meta") + " is missing");
+    assertThat(plan("a").state().serviceNamed("confirmed")).isNotNull();
+  }
+
+  @Test
+  void managersOfOneJvmContinueAfterAllHaveLostTheirVotersAndVotes() throws Exception {
+    for (String id : List.of("a", "b", "c")) {
+      compact(id);
+      Path group = directory.resolve(id).resolve(options.group().toString());
+      delete(group, "tmp");
+      Files.write(group.resolve("current/raft-meta"), new byte[0]);
+      Files.write(group.resolve("current/raft-meta.conf"), new byte[0]);
+    }
+
+    List<TestRaftMember> managers =
+        new JvmRaftLogs()
+            .of(directory, List.of("a", "b", "c"), new RealTime()).stream()
+                .map(log -> new TestRaftMember(log).open())
+                .toList();
+    try {
+      managers.get(2).await("the missed write", copy -> copy.has("confirmed"));
+      assertThat(managers.get(2).log.members()).hasSize(3);
+    } finally {
+      TestGroup.closeTogether(managers);
     }
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.seal.KeyRing;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -121,6 +122,19 @@ class MemberFailureTest {
     leader.log.add("b").toCompletableFuture().get();
     newcomer.await("the state", copy -> copy.has("first"));
     assertThat(newcomer.failure()).isNull();
+  }
+
+  @Test
+  void logWriterThatHasDiedIsNotTakenForAHangingDisk() throws Exception {
+    HangingDisk disk = new HangingDisk();
+    CompletableFuture<Void> hanging = disk.hang("a");
+    leader.write("lost");
+    hanging.get();
+
+    disk.end(new OutOfMemoryError("test"));
+
+    leader.await("the failure", copy -> copy.failure() != null);
+    assertThat(leader.failure()).hasMessageContaining("the thread that writes its log has ended");
   }
 
   private RaftServer server(String id) {

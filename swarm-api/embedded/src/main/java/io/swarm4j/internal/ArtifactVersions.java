@@ -1,14 +1,10 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.model.SwarmException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URL;
+import io.swarm4j.store.internal.JarVersions;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -91,20 +87,6 @@ public final class ArtifactVersions {
   }
 
   private static Set<String> versionsOf(String artifact, ClassLoader loader) {
-    Set<String> versions = new TreeSet<>();
-    String file = "META-INF/maven/io.swarm4j/" + artifact + "/pom.properties";
-    try {
-      for (URL place : Collections.list(loader.getResources(file))) {
-        Properties properties = new Properties();
-        try (InputStream in = place.openStream()) {
-          properties.load(in);
-        }
-        versions.add(properties.getProperty("version", "unknown"));
-      }
-    } catch (IOException unreadable) {
-      // Unreadable metadata only leaves the version unknown. The classes may still work.
-      return versions;
-    }
-    return versions;
+    return JarVersions.of("io.swarm4j", artifact, loader);
   }
 }

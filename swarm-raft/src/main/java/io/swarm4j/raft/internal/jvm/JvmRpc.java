@@ -2,6 +2,7 @@ package io.swarm4j.raft.internal.jvm;
 
 import io.swarm4j.raft.internal.ratis.DurableReplies;
 import io.swarm4j.raft.internal.ratis.StaleVoters;
+import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.raft.internal.ratis.VotingFloor;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -113,11 +114,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
         () -> {
           RaftServer.Division member = member(peer, request.getServerRequest());
           RequestVoteReplyProto reply = StaleVoters.answer(request, member);
-          if (reply == null) {
-            reply = peer.requestVote(request);
-          }
-          DurableReplies.syncVote(request, reply, member);
-          return reply;
+          return reply == null ? peer.requestVote(request) : reply;
         });
   }
 
@@ -138,7 +135,9 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
    */
   InstallSnapshotReplyProto installSnapshotHere(InstallSnapshotRequestProto request)
       throws IOException {
-    return peer(request.getServerRequest()).installSnapshot(request);
+    RaftServer peer = peer(request.getServerRequest());
+    VoterFiles.beforeSnapshot(request, member(peer, request.getServerRequest()));
+    return peer.installSnapshot(request);
   }
 
   @Override

@@ -1,37 +1,30 @@
 package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.internal.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * Checks that a disk has enough free space for a manager, and creates the error for a log that
  * cannot be written.
- *
- * <p>When the disk is full, Ratis overwrites the file that stores its vote with an empty file, and
- * then cannot start.
  */
 public final class DiskSpace {
   private static final long LEAST = 2 << 20;
+  private static final Pattern FULL =
+      Pattern.compile("No space left|quota exceeded|not enough space");
 
   private DiskSpace() {}
 
   /**
    * Throws {@link UnavailableException} if the directory has too little free space to start a
-   * manager. With less space, Ratis could fail to write the file in which it stores its election
-   * vote.
+   * manager.
    */
   public static void check(Path directory) {
-    long free;
-    try {
-      free = Files.getFileStore(directory).getUsableSpace();
-    } catch (IOException unknown) {
-      // Skips the check if the free space is unknown. If the disk is full, the first write reports
-      // it.
-      return;
-    }
+    long free = free(directory);
     if (free < LEAST) {
       throw new UnavailableException(
           String.format(
@@ -40,8 +33,33 @@ public final class DiskSpace {
                   + " again",
               directory,
               free,
-              LEAST));
+              LEAST),
+          new IOException("No space left on device"));
     }
+  }
+
+  /** Checks whether a manager has enough free space to start. */
+  public static boolean hasRoom(Path directory) {
+    return free(directory) >= LEAST;
+  }
+
+  private static long free(Path directory) {
+    try {
+      return Files.getFileStore(directory).getUsableSpace();
+    } catch (IOException unknown) {
+      return Long.MAX_VALUE; // If the disk is full, the first write reports it.
+    }
+  }
+
+  /** Checks whether a failure is due to a full disk. The system's message may be translated. */
+  public static boolean isFull(Path directory, Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof IOException
+          && (FULL.matcher(String.valueOf(cause.getMessage())).find() || !hasRoom(directory))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -53,14 +71,16 @@ public final class DiskSpace {
     while (root.getCause() != null) {
       root = root.getCause();
     }
-    return new UnavailableException(
+    String problem =
         String.format(
             Locale.ROOT,
-            "manager %s takes no part in the swarm: it cannot write its log in %s (%s). Free some space,"
-                + " or repair the disk, and start the node again",
+            "manager %s takes no part in the swarm: it cannot write its log in %s (%s). ",
             manager,
             directory,
-            root.getMessage()),
-        cause);
+            root.getMessage());
+    return isFull(directory, cause)
+        ? new DiskFullException(
+            problem + "Free some space, and the manager resumes by itself", cause)
+        : new UnavailableException(problem + "Repair the disk, and start the node again", cause);
   }
 }

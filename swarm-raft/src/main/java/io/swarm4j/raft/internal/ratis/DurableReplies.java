@@ -1,18 +1,14 @@
 package io.swarm4j.raft.internal.ratis;
 
-import io.swarm4j.store.internal.DirectorySync;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -27,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * acknowledges an entry at once if the entry is already in its cache, even if the disk has not
  * stored it yet. This happens when a leader repeats entries after a broken connection.
  *
- * <p>Ratis stores a vote by renaming a file, and does not sync the directory. After a power
- * failure, the member could vote for a second candidate in the same term.
+ * <p>Ratis also keeps acknowledging entries in a term that it has failed to store.
  */
 public final class DurableReplies implements ServerInterceptor {
   private volatile @Nullable Member member;
@@ -40,34 +35,17 @@ public final class DurableReplies implements ServerInterceptor {
     member = new Member(server, group);
   }
 
-  /** Checks whether a reply acknowledges entries that are not on the member's disk yet. */
+  /** Checks whether a reply acknowledges entries or a term that are not on the member's disk. */
   public static boolean isPremature(AppendEntriesReplyProto reply, RaftServer.Division member) {
+    DiskWatch.Written written = new RatisDisk(member).written();
     return reply.getResult() == AppendResult.SUCCESS
-        && reply.getMatchIndex() > member.getRaftLog().getFlushIndex();
-  }
-
-  /** Makes the member's vote durable, if the reply grants one. Blocks while the disk syncs. */
-  public static void syncVote(
-      RequestVoteRequestProto request, RequestVoteReplyProto reply, RaftServer.Division member)
-      throws IOException {
-    if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
-      DirectorySync.sync(member.getRaftStorage().getStorageDir().getCurrentDir().toPath());
-    }
+        && (reply.getMatchIndex() > written.index() || reply.getTerm() > written.term());
   }
 
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    CheckedCall<Q, A> checked = new CheckedCall<>(call);
-    return new SimpleForwardingServerCallListener<>(next.startCall(checked, headers)) {
-      @Override
-      public void onMessage(Q request) {
-        if (request instanceof RequestVoteRequestProto vote) {
-          checked.vote = vote;
-        }
-        super.onMessage(request);
-      }
-    };
+    return next.startCall(new CheckedCall<>(call), headers);
   }
 
   private RaftServer.Division division() throws IOException {
@@ -90,7 +68,6 @@ public final class DurableReplies implements ServerInterceptor {
   }
 
   private final class CheckedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
-    private volatile @Nullable RequestVoteRequestProto vote;
 
     CheckedCall(ServerCall<Q, A> call) {
       super(call);
@@ -100,9 +77,7 @@ public final class DurableReplies implements ServerInterceptor {
     @SuppressWarnings("unchecked") // The replacement has the type of the original.
     public void sendMessage(A reply) {
       try {
-        if (reply instanceof RequestVoteReplyProto answer) {
-          syncVote(Objects.requireNonNull(vote), answer, division());
-        }
+
         super.sendMessage(
             reply instanceof AppendEntriesReplyProto answer ? (A) durable(answer) : reply);
       } catch (IOException failed) {

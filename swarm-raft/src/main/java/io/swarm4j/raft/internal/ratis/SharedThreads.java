@@ -31,7 +31,10 @@ public final class SharedThreads {
   private static final long KEEP_ALIVE_MILLIS = 60_000;
 
   private static int users;
+  private static @Nullable Fields fields;
   private static @Nullable ThreadPoolExecutor grpcExecutor;
+
+  private record Fields(Field timers, Field value, Field batches) {}
 
   private SharedThreads() {}
 
@@ -39,7 +42,9 @@ public final class SharedThreads {
    * Registers a user of Ratis, and returns an action that the user must run once when it closes.
    */
   public static synchronized Runnable use() {
-    users++;
+    if (users++ == 0 && fields == null) {
+      resolveFields();
+    }
     setKeepAlive(KEEP_ALIVE_MILLIS);
     return SharedThreads::release;
   }
@@ -76,27 +81,41 @@ public final class SharedThreads {
     }
   }
 
-  private static void cancelTimers() {
+  private static void resolveFields() {
     try {
-      Field timers = TimeoutTimer.class.getDeclaredField("timers");
-      Field value = MemoizedSupplier.class.getSuperclass().getDeclaredField("value");
-      timers.setAccessible(true);
-      value.setAccessible(true);
-      for (Object supplier : (List<?>) timers.get(TimeoutTimer.getInstance())) {
+      fields =
+          new Fields(
+              RatisInternals.open(TimeoutTimer.class.getDeclaredField("timers")),
+              RatisInternals.open(MemoizedSupplier.class.getSuperclass().getDeclaredField("value")),
+              RatisInternals.open(BatchLogger.class.getDeclaredField("LOG_CACHE")));
+    } catch (NoSuchFieldException | RuntimeException inaccessible) {
+      warnOfTimers(inaccessible);
+    }
+  }
+
+  private static void cancelTimers() {
+    if (fields == null) {
+      return;
+    }
+    try {
+      Field value = fields.value();
+      for (Object supplier : (List<?>) fields.timers().get(TimeoutTimer.getInstance())) {
         if (value.get(supplier) instanceof Timer timer) {
           value.set(supplier, null);
           timer.cancel();
         }
       }
       // A cancelled timeout would have removed its batch of log messages, which refers to a server.
-      Field batches = BatchLogger.class.getDeclaredField("LOG_CACHE");
-      batches.setAccessible(true);
-      ((Map<?, ?>) batches.get(null)).clear();
+      ((Map<?, ?>) fields.batches().get(null)).clear();
     } catch (ReflectiveOperationException | RuntimeException inaccessible) {
-      LOG.warn(
-          "the timer threads of Ratis cannot be stopped, so they keep this class loader in memory;"
-              + " use the version of Ratis that Swarm4J depends on",
-          inaccessible);
+      warnOfTimers(inaccessible);
     }
+  }
+
+  private static void warnOfTimers(Exception cause) {
+    LOG.warn(
+        "the timer threads of Ratis cannot be stopped, so they keep this class loader in memory;"
+            + " use the version of Ratis that Swarm4J depends on",
+        cause);
   }
 }

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -70,7 +71,7 @@ public final class StaleVoters implements ServerInterceptor {
       if (offered.compareTo(last) < 0) {
         if (state == LifeCycle.State.STARTING && isVoter(member.getId(), member)) {
           // This member was being added and has the newer log, so it must be able to stand itself.
-          invoke(member, "startAsPeer", RaftPeerRole.FOLLOWER);
+          invoke(member, RatisInternals.resolve().startAsPeer, RaftPeerRole.FOLLOWER);
         }
         return null;
       }
@@ -97,32 +98,27 @@ public final class StaleVoters implements ServerInterceptor {
   /** Stores the member's vote in the term, and returns false if that vote is no longer free. */
   private static boolean vote(RaftServer.Division member, RaftPeerId candidate, long term)
       throws IOException {
-    Object state = Objects.requireNonNull(invoke(member, "getState"));
-    Object chosen = invoke(state, "getVotedFor");
+    RatisInternals ratis = RatisInternals.resolve();
+    Object state = Objects.requireNonNull(invoke(member, ratis.getState));
+    Object chosen = invoke(state, ratis.getVotedFor);
     long current = member.getInfo().getCurrentTerm();
     if (term < current || (term == current && chosen != null && !chosen.equals(candidate))) {
       return false;
     }
     // Ends the member's own candidacy first, as Ratis does before it grants a vote.
-    invoke(member, "changeToFollowerAndPersistMetadata", term, false, "candidate:" + candidate);
-    invoke(state, "grantVote", candidate);
-    invoke(state, "persistMetadata");
+    invoke(member, ratis.changeToFollower, term, false, "candidate:" + candidate);
+    invoke(state, ratis.grantVote, candidate);
+    invoke(state, ratis.persistMetadata);
     return true;
   }
 
-  private static @Nullable Object invoke(Object target, String name, Object... arguments)
+  private static @Nullable Object invoke(Object target, Method method, Object... arguments)
       throws IOException {
     try {
-      for (Method method : target.getClass().getDeclaredMethods()) {
-        if (method.getName().equals(name) && method.getParameterCount() == arguments.length) {
-          method.setAccessible(true);
-          return method.invoke(target, arguments);
-        }
-      }
-      throw new NoSuchMethodException(name);
+      return method.invoke(target, arguments);
     } catch (ReflectiveOperationException failed) {
       throw new IOException(
-          "this member cannot vote, because " + name + " of Ratis has failed", failed);
+          "this member cannot vote, because " + method.getName() + " of Ratis has failed", failed);
     }
   }
 
@@ -142,6 +138,11 @@ public final class StaleVoters implements ServerInterceptor {
         RaftServer.Division member = addressee(entries.getServerRequest());
         if (member != null) {
           VotingFloor.learn(entries, member);
+        }
+      } else if (request instanceof InstallSnapshotRequestProto snapshot) {
+        RaftServer.Division member = addressee(snapshot.getServerRequest());
+        if (member != null) {
+          VoterFiles.beforeSnapshot(snapshot, member);
         }
       } else if (request instanceof RequestVoteRequestProto vote) {
         RaftServer.Division member = addressee(vote.getServerRequest());

@@ -39,6 +39,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.TimeDuration;
@@ -327,6 +328,18 @@ class RatisBehaviourTest {
   }
 
   @Test
+  void failedWriteEmptiesTheFileThatItShouldReplace() throws IOException {
+    Path file = Files.writeString(directory.resolve("raft-meta"), "term=1");
+
+    try (AtomicFileOutputStream out = new AtomicFileOutputStream(file.toFile())) {
+      assertThatThrownBy(() -> out.write(new byte[1], 0, 2))
+          .isInstanceOf(IndexOutOfBoundsException.class);
+    }
+
+    assertThat(file).as("VoteFile and VoterFiles are still needed").isEmptyFile();
+  }
+
+  @Test
   void aTakenPortIsAReasonToEndTheJvm() throws Exception {
     try (ServerSocket taken = ratis.reserve("b")) {
       assertThatThrownBy(() -> ratis.start("b"), needs(BindCheck.class))
@@ -366,7 +379,7 @@ class RatisBehaviourTest {
 
     assertThat(artifact.getProperty("version"))
         .as(
-            "review TransportInitializer, DiskSpace, LogFiles, OpenSegment, StaleVoters, DurableReplies.syncVote and RaftSnapshots.syncReceived")
+            "review TransportInitializer, DiskSpace, LogFiles, OpenSegment, StaleVoters, VoteFile, VoterFiles and RaftSnapshots.syncReceived")
         .isEqualTo("3.3.0");
   }
 

@@ -2,12 +2,16 @@ package io.swarm4j.node.internal.rpc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.swarm4j.raft.internal.ratis.RatisInternals;
 import java.lang.reflect.Field;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.DefaultHttp2FrameReader;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.DefaultHttp2Headers;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2ConnectionDecoder;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2FrameReader;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2Headers;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2InboundFrameLogger;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
@@ -27,27 +31,33 @@ final class CheckedHeadersDecoder extends DefaultHttp2HeadersDecoder {
    * Replaces the headers decoder of a connection that has not read any frame yet. This needs
    * reflection, because gRPC has no option for it.
    *
-   * @throws IllegalStateException if the private fields of Netty have changed
+   * @throws io.swarm4j.model.SwarmException if the private fields of Netty have changed
    */
   static void install(Http2ConnectionDecoder connection) {
+    Fields fields = Fields.resolve();
     try {
-      Object logger = requireNonNull(field(connection, "frameReader").get(connection));
-      Http2FrameReader reader =
-          (Http2FrameReader) requireNonNull(field(logger, "reader").get(logger));
+      Object logger = requireNonNull(fields.frameReader().get(connection));
+      Http2FrameReader reader = (Http2FrameReader) requireNonNull(fields.reader().get(logger));
       long maxSize = reader.configuration().headersConfiguration().maxHeaderListSize();
-      field(reader, "headersDecoder").set(reader, new CheckedHeadersDecoder(maxSize));
-    } catch (ReflectiveOperationException changed) {
-      throw new IllegalStateException(
-          "the check of HTTP/2 headers does not fit this version of ratis-thirdparty-misc;"
-              + " use the version that swarm-node depends on",
-          changed);
+      fields.headersDecoder().set(reader, new CheckedHeadersDecoder(maxSize));
+    } catch (IllegalAccessException | IllegalArgumentException changed) {
+      throw RatisInternals.unsupported(changed);
     }
   }
 
-  private static Field field(Object owner, String name) throws NoSuchFieldException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field;
+  /** The private fields of Netty that lead from a connection to its headers decoder. */
+  record Fields(Field frameReader, Field reader, Field headersDecoder) {
+    static Fields resolve() {
+      try {
+        return new Fields(
+            RatisInternals.open(
+                DefaultHttp2ConnectionDecoder.class.getDeclaredField("frameReader")),
+            RatisInternals.open(Http2InboundFrameLogger.class.getDeclaredField("reader")),
+            RatisInternals.open(DefaultHttp2FrameReader.class.getDeclaredField("headersDecoder")));
+      } catch (NoSuchFieldException | RuntimeException missing) {
+        throw RatisInternals.unsupported(missing);
+      }
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.rpc;
 
+import io.swarm4j.raft.internal.ratis.RatisInternals;
 import io.swarm4j.raft.internal.ratis.SharedThreads;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.time.Time;
@@ -43,6 +44,9 @@ public final class GrpcEventLoops implements AutoCloseable {
   private final AtomicReference<Runnable> releaseSharedThreads;
 
   public GrpcEventLoops(String name, Time time) {
+    // An unsupported version of Ratis must fail the start of the node, and not each connection.
+    RatisInternals.resolve();
+    CheckedHeadersDecoder.Fields.resolve();
     lookups = time.newThreads(name + "-dns");
     ThreadFactory threads = time.newThreads(name);
     group =

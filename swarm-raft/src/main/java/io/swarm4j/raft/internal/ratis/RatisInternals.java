@@ -1,0 +1,118 @@
+package io.swarm4j.raft.internal.ratis;
+
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.store.internal.JarVersions;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives access to the private members of Ratis on which safety depends. All members are resolved
+ * when a manager starts, so that another version of Ratis cannot fail in a rare election instead.
+ */
+public final class RatisInternals {
+  private static final Logger LOG = LoggerFactory.getLogger(RatisInternals.class);
+
+  static final String TESTED = "3.3.0";
+  static final String TESTED_THIRD_PARTY = "1.1.0";
+
+  private static final String THIRD_PARTY = "ratis-thirdparty-misc";
+  private static final String SERVER = "org.apache.ratis.server.";
+  private static final String REMEDY =
+      "Use Ratis "
+          + TESTED
+          + " with "
+          + THIRD_PARTY
+          + " "
+          + TESTED_THIRD_PARTY
+          + ", for example by importing io.swarm4j:swarm4j-bom";
+
+  private static @Nullable RatisInternals resolved;
+
+  final Method startAsPeer;
+  final Method getState;
+  final Method changeToFollower;
+  final Method getVotedFor;
+  final Method grantVote;
+  final Method persistMetadata;
+  final Field metaFile;
+  final Field metaFileReference;
+
+  RatisInternals(ClassLoader loader) {
+    try {
+      Class<?> server = loader.loadClass(SERVER + "impl.RaftServerImpl");
+      Class<?> state = loader.loadClass(SERVER + "impl.ServerState");
+      startAsPeer = open(server.getDeclaredMethod("startAsPeer", RaftPeerRole.class));
+      getState = open(server.getDeclaredMethod("getState"));
+      changeToFollower =
+          open(
+              server.getDeclaredMethod(
+                  "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class));
+      getVotedFor = open(state.getDeclaredMethod("getVotedFor"));
+      grantVote = open(state.getDeclaredMethod("grantVote", RaftPeerId.class));
+      persistMetadata = open(state.getDeclaredMethod("persistMetadata"));
+      metaFile =
+          open(loader.loadClass(SERVER + "storage.RaftStorageImpl").getDeclaredField("metaFile"));
+      metaFileReference = open(metaFile.getType().getDeclaredField("ref"));
+    } catch (ReflectiveOperationException | RuntimeException | LinkageError missing) {
+      throw unsupported(missing);
+    }
+  }
+
+  /** Makes a private member accessible, and returns the member. */
+  public static <T extends AccessibleObject> T open(T member) {
+    member.setAccessible(true);
+    return member;
+  }
+
+  /**
+   * Returns the resolved members. The first call also warns of an untested version of Ratis.
+   *
+   * @throws SwarmException if Ratis lacks a member
+   */
+  public static synchronized RatisInternals resolve() {
+    if (resolved == null) {
+      ClassLoader loader = RaftServer.class.getClassLoader();
+      versionWarning(loader).ifPresent(LOG::warn);
+      resolved = new RatisInternals(loader);
+    }
+    return resolved;
+  }
+
+  static Optional<String> versionWarning(ClassLoader loader) {
+    List<String> untested = new ArrayList<>();
+    for (String artifact : List.of("ratis-common", "ratis-server", "ratis-grpc", THIRD_PARTY)) {
+      for (String version : JarVersions.of("org.apache.ratis", artifact, loader)) {
+        if (!version.equals(artifact.equals(THIRD_PARTY) ? TESTED_THIRD_PARTY : TESTED)) {
+          untested.add(artifact + " " + version);
+        }
+      }
+    }
+    return untested.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Swarm4J has not been tested with "
+                + String.join(", ", untested)
+                + ", and the safety of its data depends on details of Ratis. "
+                + REMEDY);
+  }
+
+  /** Creates the error for a private member that this version of Ratis lacks. */
+  public static SwarmException unsupported(Throwable missing) {
+    return new SwarmException(
+        "Swarm4J cannot run safely on the version of Ratis on the class path ("
+            + missing
+            + "). "
+            + REMEDY,
+        missing);
+  }
+}
