@@ -99,6 +99,7 @@ public final class HttpServer implements AutoCloseable {
       HttpLimits limits,
       Function<Request, CompletionStage<Response>> service,
       Outlet outlet) {
+    NettyVersion.check();
     HttpServer server = new HttpServer(name, time, limits, service, outlet);
     try {
       for (Listen listen : listens) {

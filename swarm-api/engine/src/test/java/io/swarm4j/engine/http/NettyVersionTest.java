@@ -1,0 +1,20 @@
+package io.swarm4j.engine.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NettyVersionTest {
+  @ParameterizedTest
+  @CsvSource({
+    "4.1.135.Final, true",
+    "4.1.142.Final, false",
+    "4.2.21.Final, true",
+    "4.2.22.Final, false",
+    "unknown, false"
+  })
+  void onlyAVersionWithoutTheFixCausesAWarning(String version, boolean warns) {
+    assertThat(NettyVersion.warning(version).isPresent()).isEqualTo(warns);
+  }
+}
