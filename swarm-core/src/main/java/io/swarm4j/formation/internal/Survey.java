@@ -170,7 +170,7 @@ record Survey(
                     + " is of swarm "
                     + each.swarm()
                     + "; restart the member that has the wrong directory, with its own data"
-                    + " directory or an empty one");
+                    + " directory or a new one");
           }
         });
     rivals(any -> true).ifPresent(found::add);
@@ -186,7 +186,7 @@ record Survey(
     Map<String, List<String>> others = new TreeMap<>();
     answers.forEach(
         (address, each) -> {
-          if (each.phase() == Phase.FORMED && isForeign(each) && each.isLed()) {
+          if (each.phase() == Phase.FORMED && !each.swarm().equals(own.swarm()) && each.isLed()) {
             others.computeIfAbsent(each.swarm(), any -> new ArrayList<>()).add(address);
           }
         });
@@ -288,7 +288,7 @@ record Survey(
             + " have none of its data; put their current data directories back, or recover "
             + holder
             + " with forceNewCluster; if the data directory of that member belongs to another"
-            + " cluster, empty the directory";
+            + " cluster, move the directory aside";
   }
 
   /** Checks whether all configured members, including the local member, have responded. */

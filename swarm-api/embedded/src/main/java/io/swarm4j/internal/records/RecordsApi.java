@@ -71,7 +71,9 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
             fits && name.codePoints().noneMatch(RecordsApi::isUnprintable),
             component,
             name,
-            "1 to " + MAX_NAME_LENGTH + " characters without control characters")
+            "1 to "
+                + MAX_NAME_LENGTH
+                + " characters without control characters or unpaired surrogates")
         .orThrow();
     return name;
   }

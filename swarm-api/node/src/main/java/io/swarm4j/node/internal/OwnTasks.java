@@ -41,7 +41,7 @@ final class OwnTasks implements AgentListener, AutoCloseable {
   /** The problem that a node reports after it has been removed from the swarm. */
   static final String REMOVED =
       "this node was removed from the swarm, and stops its tasks; run \"docker swarm leave\" here,"
-          + " or empty its data directory, before it joins again";
+          + " or move its data directory aside, before it joins again";
 
   private final Time time;
   private final Runnable vacated;

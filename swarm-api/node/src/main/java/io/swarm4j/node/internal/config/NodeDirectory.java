@@ -390,8 +390,8 @@ public final class NodeDirectory implements AutoCloseable {
                 + remains
                 + " but no "
                 + STATE
-                + ": if an init or a join was interrupted here, delete certificate.pem, roots.pem"
-                + " and raft, and repeat it; if that file belongs to your application, rename it;"
+                + ": if an init or a join was interrupted here, move certificate.pem, roots.pem"
+                + " and raft aside, and repeat it; if that file belongs to your application, rename it;"
                 + " if files were lost, "
                 + REJOIN);
       }

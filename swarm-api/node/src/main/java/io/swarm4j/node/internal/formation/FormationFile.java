@@ -93,7 +93,7 @@ public record FormationFile(Path directory) {
               + " cannot be read: "
               + failed.getMessage()
               + "; if this member has been part of a formed cluster, delete the file; otherwise"
-              + " empty the data directory",
+              + " move the data directory aside",
           failed);
     }
   }
