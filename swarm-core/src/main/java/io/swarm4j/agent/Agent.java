@@ -15,6 +15,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.BrokenNotice;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
@@ -78,6 +79,7 @@ public final class Agent implements AutoCloseable {
   private AgentListener listener = AgentListener.NONE;
   private NodeDescription described = NodeDescription.UNKNOWN;
   private Duration restartWait = Duration.ZERO;
+  private boolean withdrawalPending;
   private volatile boolean expelled;
 
   /**
@@ -294,8 +296,34 @@ public final class Agent implements AutoCloseable {
     NodeDescription now = description();
     if (!now.equals(described)) {
       described = now;
+      withdrawalPending = BrokenNotice.isIn(now);
       listener.described(now);
       reporter.describe(now);
+    }
+  }
+
+  /**
+   * Stops the workers that the node's description withdraws. This waits until the leader has stored
+   * the description, because the leader would otherwise assign the replacements to this node.
+   */
+  private void stopWithdrawnWorkers() {
+    if (!withdrawalPending
+        || !connection.hasAssignments()
+        || !reporter.isDescriptionAcknowledged()) {
+      return;
+    }
+    // A worker that the leader assigns here later has no other node, and keeps running.
+    withdrawalPending = false;
+    for (TaskRun run : List.copyOf(runs.values())) {
+      if (run.isLive()
+          && run.isAssigned()
+          && BrokenNotice.withdraws(described, run.assignment().service())) {
+        run.stop(
+            StopCause.withNode(
+                fencing.timing().stopGrace(run.grace()),
+                node,
+                "the manager on its node is broken"));
+      }
     }
   }
 
@@ -303,6 +331,7 @@ public final class Agent implements AutoCloseable {
     @Override
     public ToManager.Register registration(@Nullable List<Volumes.Held> volumes) {
       described = description();
+      withdrawalPending = BrokenNotice.isIn(described);
       listener.described(described);
       reporter.describe(null);
       List<TaskId> live =
@@ -343,6 +372,7 @@ public final class Agent implements AutoCloseable {
     public void heartbeatSent() {
       reporter.repeat();
       updateDescription();
+      stopWithdrawnWorkers();
       reporter.addUsageOfWithdrawn();
       reporter.scheduleReport();
     }

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.PriorityQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 final class RealLoop implements Loop {
   private static final Logger LOG = LoggerFactory.getLogger(RealLoop.class);
   private static final long JOIN_MILLIS = 5_000;
+  private static final long FULL_HEAP_PAUSE_NANOS = 10_000_000;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
@@ -131,12 +133,27 @@ final class RealLoop implements Loop {
   }
 
   private void run() {
-    for (Runnable task = next(); task != null; task = next()) {
+    // The first use of a class allocates memory, so that use must not be in the catch clause below.
+    LockSupport.parkNanos(OutOfMemoryError.class, 0);
+    while (true) {
       try {
-        task.run();
-      } catch (Throwable fault) {
-        LOG.error("a task on loop {} failed", thread.getName(), fault);
+        for (Runnable task = next(); task != null; task = next()) {
+          runAndLog(task);
+        }
+        return;
+      } catch (OutOfMemoryError full) {
+        // Waiting and logging also allocate memory. The loop must outlive a heap that is briefly
+        // full.
+        LockSupport.parkNanos(FULL_HEAP_PAUSE_NANOS);
       }
+    }
+  }
+
+  private void runAndLog(Runnable task) {
+    try {
+      task.run();
+    } catch (Throwable fault) {
+      LOG.error("a task on loop {} failed", thread.getName(), fault);
     }
   }
 

@@ -291,6 +291,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       problems.removeAll(part.rivals().conflicts());
     }
     problems.addAll(warnings());
+    if (part != null && !part.isLeaderless()) {
+      problems.addAll(part.brokenPeers());
+    }
     lasting.update(problems, loop.nanoTime()).forEach(this::warn);
     if (part != null && problems.isEmpty()) {
       next.cancel();

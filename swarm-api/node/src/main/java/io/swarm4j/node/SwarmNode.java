@@ -647,6 +647,9 @@ public final class SwarmNode implements AutoCloseable {
         && (cluster == null || state.isClosingOrClosed() || state == State.LOCKED)) {
       return List.of(state.description());
     }
+    if (present != null && present.failure().isPresent()) {
+      return present.troubles(); // The state of the cluster is no longer known.
+    }
     List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.troubles());
     if ((state == State.FORMING || present == null) && found.isEmpty()) {
       found.add(state.description());
@@ -668,9 +671,9 @@ public final class SwarmNode implements AutoCloseable {
    *
    * <p>A node becomes ready when it first takes part in its swarm after its start. A manager must
    * vote by then, and a cluster that shrinks must have removed its absent voters. The node then
-   * stays ready until it is closed, even if a worker fails or the swarm loses its majority. Such
-   * trouble affects all members alike, so it would take the whole application offline. This method
-   * does not block. See {@code docs/kubernetes.md} in the manual.
+   * stays ready until it is closed or its log has failed for good, even if a worker fails or the
+   * swarm loses its majority. Such trouble affects all members alike, so it would take the whole
+   * application offline. This method does not block. See {@code docs/kubernetes.md} in the manual.
    *
    * @return true if this node is ready
    * @since 0.6.0
@@ -681,7 +684,10 @@ public final class SwarmNode implements AutoCloseable {
     if (present != null && status.isUsable()) {
       noteReadiness(present);
     }
-    return wasReady && !status.state().isClosingOrClosed();
+    ManagerPart part = present == null ? null : present.manager();
+    return wasReady
+        && (part == null || part.logFailure().isEmpty())
+        && !status.state().isClosingOrClosed();
   }
 
   private void noteReadiness(MemberNode present) {
@@ -694,10 +700,10 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Returns the problems of a swarm that still works. A manager reports each peer at whose address
-   * another node answers, and a restored copy of its swarm that runs beside the original. A member
-   * of a cluster also reports too few live voters to survive a restart. The node also logs these
-   * problems if they last.
+   * Returns the problems of a swarm that still works. A manager reports each peer that is broken or
+   * at whose address another node answers, and a restored copy of its swarm that runs beside the
+   * original. A member of a cluster also reports too few live voters to survive a restart. The node
+   * also logs these problems if they last.
    *
    * @return a description of each problem, or an empty list if there is none
    * @since 0.6.0
@@ -708,6 +714,7 @@ public final class SwarmNode implements AutoCloseable {
     MemberNode present = operations.status().member();
     ManagerPart part = present == null ? null : present.manager();
     if (part != null && !part.isLeaderless()) {
+      found.addAll(part.brokenPeers());
       found.addAll(part.misplacedPeers());
       found.addAll(part.rivals().conflicts());
     }
@@ -715,19 +722,19 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Returns the fatal error after which this manager must be restarted, such as a write that failed
-   * because the disk was full.
+   * Returns the reason why this node needs a restart, such as a failed disk or a full heap. Use
+   * this method for a liveness probe. It does not block.
    *
-   * @return the error message, or empty if there has been no such error or this node is not a
-   *     manager
+   * <p>A missing majority, a full disk and a hanging disk are reported only by {@link #troubles},
+   * because the node resumes by itself. See {@code docs/replication.md#when-a-manager-is-broken} in
+   * the manual.
+   *
+   * @return the error message, or empty if this node needs no restart
    * @since 0.2.0
    */
   public Optional<String> failure() {
     MemberNode present = member();
-    ManagerPart part = present == null ? null : present.manager();
-    return part == null
-        ? Optional.empty()
-        : part.manager().store().failure().map(Throwable::getMessage);
+    return present == null ? Optional.empty() : present.failure();
   }
 
   /**

@@ -22,6 +22,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.BrokenNotice;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.Neighbours;
 import io.swarm4j.network.dns.Discovery;
@@ -62,6 +63,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.DiskFullException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
 import io.swarm4j.write.internal.ReadBarrier;
@@ -74,6 +76,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +116,8 @@ public final class ManagerPart implements AutoCloseable {
   private final Manager manager;
   private final ManagerAssembly assembly;
   private final ReadBarrier reads;
+  private final ManagerProbe probe;
+  private final ManagerHealth health;
   private final RivalGroups rivals;
   private final LeaderCalls calls;
   private final EarlyCalls early;
@@ -127,7 +132,7 @@ public final class ManagerPart implements AutoCloseable {
 
   private volatile HostPort address;
   private volatile FromManager managers = new FromManager.ManagersAre(List.of());
-  private List<Node> managerNodes = List.of(); // Accessed only on the manager's loop.
+  private volatile List<Node> managerNodes = List.of();
   private long learned = -1; // Accessed only on the manager's loop.
   private String warned = ""; // Accessed only on the manager's loop.
 
@@ -143,6 +148,7 @@ public final class ManagerPart implements AutoCloseable {
    *     manager's own node. Other nodes receive these messages over the network
    */
   ManagerPart(
+      MemberNode node,
       NodeSettings settings,
       OwnCredentials own,
       ManagerGroup group,
@@ -152,6 +158,7 @@ public final class ManagerPart implements AutoCloseable {
       @Nullable HostDataPlane dataPlane,
       Consumer<FromManager> toSelf) {
     this.settings = settings;
+    this.probe = new ManagerProbe(this, node);
     this.audit = audit;
     this.calls = calls;
     this.own = own;
@@ -174,7 +181,7 @@ public final class ManagerPart implements AutoCloseable {
               Components.manager(
                   thread,
                   settings.time(),
-                  new SwarmClock(settings.time().newLoop(thread)),
+                  new SwarmClock(group.loops().newLoop(thread)),
                   group.log(),
                   network,
                   settings.placement(),
@@ -205,6 +212,9 @@ public final class ManagerPart implements AutoCloseable {
       autolock =
           new AutolockReconciler(
               manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
+      health =
+          new ManagerHealth(
+              probe, resources.own(group.loops().newLoop("swarm-" + name + "-health")));
     } catch (Throwable failed) {
       Closeables.undoAfter(failed, resources::close);
       throw failed;
@@ -335,6 +345,33 @@ public final class ManagerPart implements AutoCloseable {
     return manager.store().failure().map(Throwable::getMessage).or(group::trouble);
   }
 
+  ManagerHealth health() {
+    return health;
+  }
+
+  /** Returns the reason why the log has stopped until the next start. */
+  public Optional<String> logFailure() {
+    return manager
+        .store()
+        .failure()
+        .filter(why -> !(why instanceof DiskFullException))
+        .map(Throwable::getMessage);
+  }
+
+  /** Returns a message for each other voter that reports that it is broken. */
+  public List<String> brokenPeers() {
+    View view = view();
+    return managerNodes.stream()
+        .flatMap(each -> Stream.ofNullable(view.node(each.id())))
+        .filter(
+            node ->
+                !node.id().equals(self)
+                    && node.status().state() == Node.NodeState.READY
+                    && BrokenNotice.isIn(node.description()))
+        .map(node -> "node " + node.hostname() + " reports that " + node.description().trouble())
+        .toList();
+  }
+
   /** Returns a message for each manager at whose address this manager has found another node. */
   public List<String> misplacedPeers() {
     return group.misplacedPeers(view());
@@ -454,8 +491,8 @@ public final class ManagerPart implements AutoCloseable {
    * while that manager is still replaying its log.
    */
   private CompletionStage<Void> barrier() {
-    return group
-        .barrier()
+    return probe
+        .track(group.barrier())
         .thenCompose(
             read -> {
               NodeId leading = group.leader();
@@ -719,6 +756,7 @@ public final class ManagerPart implements AutoCloseable {
 
     @Override
     public @Nullable Status judgeGroup(NodeIdentity caller, String groupOfCaller) {
+      probe.calledBy(caller.node());
       return rivals.rejection(caller.node(), groupOfCaller);
     }
 

@@ -23,6 +23,7 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.BrokenNotice;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.UserSpacePlane;
@@ -67,10 +68,12 @@ import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.security.Trust;
 import io.swarm4j.store.FollowedState;
 import io.swarm4j.store.Store;
+import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.VitalLoops;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,10 +124,14 @@ public final class MemberNode implements AutoCloseable {
    */
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(1);
 
+  private static final String UNKNOWN_TO_RIVAL =
+      "this manager has no leader, and stops its tasks because a second swarm with the same id does not know it. Keep its data directory, which may hold the newest writes. The manager continues when a majority of its own swarm returns";
+
   private final Closeables resources = new Closeables();
   private final NodeDirectory directory;
   private final OwnCredentials own;
   private final GrpcEventLoops connections;
+  private final VitalLoops vitalLoops;
   private final Loop roles;
   private final Loop agentLoop;
   private final Loop watchLoop;
@@ -174,13 +181,14 @@ public final class MemberNode implements AutoCloseable {
     Time time = settings.time();
     String name = "swarm-" + settings.hostname();
     Chance chance = time.newChance();
+    vitalLoops = new VitalLoops(time);
     audit = new AuditTrail(time.now());
     // Holds the runtime until the node is complete, from when on the agent closes the runtime.
     Closeables untilAssembled = new Closeables();
     try {
       connections = resources.own(new GrpcEventLoops(name + "-net", time));
       roles = resources.own(time.newLoop(name + "-role"));
-      agentLoop = resources.own(time.newLoop(name + "-agent"));
+      agentLoop = resources.own(vitalLoops.newLoop(name + "-agent"));
       watchLoop = resources.own(time.newLoop(name + "-watch"));
       known =
           new KnownManagers(
@@ -213,10 +221,11 @@ public final class MemberNode implements AutoCloseable {
         resources.own(dataPlane);
       }
       agent =
-          new AgentAssembly(identity().node(), address, runtime, this::describe)
+          new AgentAssembly(
+                  identity().node(), address, runtime, said -> withBrokenNotice(describe(said)))
               .agent(
                   agentLoop,
-                  resources.own(time.newLoop(name + "-lease")),
+                  resources.own(vitalLoops.newLoop(name + "-lease")),
                   time.newChance(),
                   withClockSync(orLocalLeader(remote)),
                   names());
@@ -296,6 +305,22 @@ public final class MemberNode implements AutoCloseable {
             .filter(each -> !each.isEmpty())
             .collect(Collectors.joining("; "));
     return (dataPlane == null ? all : all.withRelay(dataPlane.relay())).withTrouble(trouble);
+  }
+
+  private NodeDescription withBrokenNotice(NodeDescription description) {
+    ManagerPart part = manager();
+    // A full heap may have ended the checks of the manager's health, so its failure is read
+    // directly.
+    Optional<String> heap = heapFailure();
+    Optional<String> cause = part == null ? Optional.empty() : heap.or(part.health()::cause);
+    if (part == null || cause.isEmpty()) {
+      return description;
+    }
+    NodeDescription broken = BrokenNotice.add(description, cause.get());
+    View view = part.view();
+    return heap.isPresent() || part.health().givesUpWorkers()
+        ? BrokenNotice.withdrawWorkers(broken, part.id(), view.nodes(), view.services())
+        : broken;
   }
 
   /**
@@ -590,14 +615,27 @@ public final class MemberNode implements AutoCloseable {
    * there is none.
    */
   public List<String> troubles() {
+    Optional<String> heap = heapFailure();
+    if (heap.isPresent()) {
+      return List.of(heap.get()); // Other checks could use a class whose initialization has failed.
+    }
     ManagerPart part = manager();
     if (isRemoved()) {
       List<String> rivals = part == null ? List.of() : part.rivals().conflicts();
-      return Stream.concat(Stream.of(OwnTasks.REMOVED), rivals.stream()).toList();
+      return Stream.concat(
+              Stream.of(rivals.isEmpty() ? OwnTasks.REMOVED : UNKNOWN_TO_RIVAL), rivals.stream())
+          .toList();
     }
     List<String> found = new ArrayList<>(addressTroubles());
     if (part != null) {
-      part.logTrouble().ifPresent(found::add);
+      part.logTrouble().or(part.health()::cause).ifPresent(found::add);
+      if (part.health().isUncallable()) {
+        found.add(
+            "this manager leads, but most other managers cannot call it. Check that the firewall lets them connect to "
+                + part.address()
+                + " and "
+                + part.group().address());
+      }
       if (part.leader() == null) {
         found.add("no manager leads the swarm, as far as this manager knows");
         found.addAll(part.misplacedPeers());
@@ -609,6 +647,30 @@ public final class MemberNode implements AutoCloseable {
       found.add("this node has no session with the leader");
     }
     return found;
+  }
+
+  /** Returns the reason why this node needs a restart. */
+  public Optional<String> failure() {
+    ManagerPart part = manager();
+    return part == null
+        ? heapFailure()
+        : heapFailure().or(part::logFailure).or(part.health()::failure);
+  }
+
+  Optional<String> heapFailure() {
+    ManagerPart part = manager();
+    return vitalLoops
+        .failedLoop()
+        .or(() -> part == null ? Optional.empty() : part.group().loops().failedLoop())
+        .map(
+            loop ->
+                "the heap was full, and an OutOfMemoryError has interrupted the work of the thread "
+                    + loop
+                    + ". Restart the process, and give its JVM -XX:+ExitOnOutOfMemoryError");
+  }
+
+  boolean hasSession() {
+    return agent.hasSession();
   }
 
   /** Returns advice for a manager that has moved since a leader last recorded its address. */
@@ -852,7 +914,15 @@ public final class MemberNode implements AutoCloseable {
     public RunningManager start(ManagerGroup group) {
       ManagerPart part =
           new ManagerPart(
-              settings, own, group, incarnation, audit, calls, dataPlane, MemberNode.this::handle);
+              MemberNode.this,
+              settings,
+              own,
+              group,
+              incarnation,
+              audit,
+              calls,
+              dataPlane,
+              MemberNode.this::handle);
       try {
         group.askForKeysBy(calls);
         Store store = part.manager().store();

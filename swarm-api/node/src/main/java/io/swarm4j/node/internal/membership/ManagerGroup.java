@@ -7,6 +7,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.BrokenNotice;
 import io.swarm4j.node.internal.config.Advertised;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeDirectory;
@@ -31,8 +32,8 @@ import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
-import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Failures;
+import io.swarm4j.time.internal.VitalLoops;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -91,7 +92,7 @@ public final class ManagerGroup {
   private final MisplacedPeers misplaced;
   private final Map<String, String> known = new ConcurrentHashMap<>();
   private final Map<String, Suggestion> suggested = new HashMap<>();
-  private final Time time;
+  private final VitalLoops time;
   private volatile HostPort own;
 
   /**
@@ -109,7 +110,7 @@ public final class ManagerGroup {
       HostPort own,
       RaftPeerAuthorizer authorizer,
       MisplacedPeers misplaced,
-      Time time) {
+      VitalLoops time) {
     this.misplaced = misplaced;
     this.time = time;
     this.authorizer = authorizer;
@@ -179,6 +180,7 @@ public final class ManagerGroup {
     MissingKeys missing = new MissingKeys();
     RaftPeerAuthorizer authorizer = new RaftPeerAuthorizer();
     RaftTiming usual = isAlone(own, memory, founders) ? RaftTiming.ALONE : RaftTiming.LAN;
+    VitalLoops time = new VitalLoops(settings.time());
     RaftLog log =
         new RaftLog(
             RaftOptionsBuilder.builder()
@@ -196,10 +198,10 @@ public final class ManagerGroup {
                 .timing(new RaftTiming(settings.electionTimeout(), usual.firstElectionAfter()))
                 .keys(keys)
                 .missingKeys(missing)
-                .time(settings.time())
+                .time(time)
                 .build());
     return new ManagerGroup(
-        directory, keys, missing, log, addresses, address, authorizer, misplaced, settings.time());
+        directory, keys, missing, log, addresses, address, authorizer, misplaced, time);
   }
 
   /**
@@ -257,6 +259,11 @@ public final class ManagerGroup {
       }
     }
     throw new UnavailableException("there is no free port at " + settings.listen(), last);
+  }
+
+  /** Returns the source of the loops of the log and of its manager. */
+  public VitalLoops loops() {
+    return time;
   }
 
   public Log log() {
@@ -328,10 +335,24 @@ public final class ManagerGroup {
 
   /** Returns the ids of the voters in this manager's log, or an empty list if the log is closed. */
   public List<String> voters() {
+    return members().stream().map(RaftMember::id).toList();
+  }
+
+  /** Returns the voters with their status, sorted by id, or an empty list if the log is closed. */
+  public List<RaftMember> members() {
     try {
-      return log.members().stream().map(RaftMember::id).toList();
+      return log.members();
     } catch (UnavailableException closed) {
       return List.of();
+    }
+  }
+
+  /** Transfers the leadership to a voter, without blocking. */
+  public CompletionStage<Void> transferLeadership(String voter) {
+    try {
+      return log.transferLeadership(voter);
+    } catch (UnavailableException closed) {
+      return CompletableFuture.failedFuture(closed);
     }
   }
 
@@ -375,7 +396,7 @@ public final class ManagerGroup {
    * on the leader.
    */
   public Set<NodeId> reachableManagers() {
-    return log.members().stream()
+    return members().stream()
         .filter(RaftMember::reachable)
         .map(member -> NodeId.parse(member.id()))
         .collect(Collectors.toSet());
@@ -404,7 +425,9 @@ public final class ManagerGroup {
   }
 
   private static boolean isReady(@Nullable Node node) {
-    return node != null && node.status().state() == Node.NodeState.READY;
+    return node != null
+        && node.status().state() == Node.NodeState.READY
+        && !BrokenNotice.isIn(node.description());
   }
 
   /**
@@ -464,7 +487,7 @@ public final class ManagerGroup {
 
   /** Logs each wrong answer at another manager's address that has not been logged yet. */
   void logMisplacedPeers(State state) {
-    misplaced.takeUnreported(state).forEach(LOG::warn);
+    misplaced.takeUnreported(state, voters()).forEach(LOG::warn);
   }
 
   /**

@@ -60,7 +60,9 @@ final class MisplacedPeers {
   }
 
   /** Returns a message for each wrong answer that no earlier call of this method has returned. */
-  synchronized List<String> takeUnreported(State state) {
+  synchronized List<String> takeUnreported(State state, List<String> voters) {
+    // Ratis keeps reconnecting to a manager that has been removed.
+    unreported.removeIf(each -> !voters.contains(each.wanted().toString()));
     List<String> messages = unreported.stream().map(each -> describe(each, state)).toList();
     unreported.clear();
     return messages;
