@@ -41,11 +41,19 @@ spec:
             - {name: EXPECTED_MEMBERS, value: "3"}   # must equal replicas
             - {name: SPRING_PROFILES_ACTIVE, value: kubernetes}
             - name: JAVA_TOOL_OPTIONS                # the JVM would cache old addresses for 30 s
-              value: -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1
+              value: -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1 -XX:+ExitOnOutOfMemoryError
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: CLUSTER_SECRET
               valueFrom: {secretKeyRef: {name: shop-cluster, key: secret}}
+          startupProbe:                              # allows ten minutes for the start
+            tcpSocket: {port: 8080}
+            periodSeconds: 2
+            failureThreshold: 300
+          livenessProbe:
+            httpGet: {path: /actuator/health/liveness, port: 8080}
+            timeoutSeconds: 5
+            failureThreshold: 6
           readinessProbe:
             httpGet: {path: /actuator/health/readiness, port: 8080}
             periodSeconds: 2

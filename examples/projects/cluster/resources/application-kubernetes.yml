@@ -8,3 +8,4 @@ server.address: 0.0.0.0
 management.endpoint.health:
   probes.enabled: true
   group.readiness.include: readinessState, swarmReadiness
+  group.liveness.include: livenessState, swarmLiveness

@@ -1,6 +1,7 @@
 package io.swarm4j.spring;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Supplies the problems and the readiness of the application's cluster member to the health
@@ -18,6 +19,11 @@ interface ClusterTroubles {
 
   default List<String> warnings() {
     return List.of();
+  }
+
+  /** Returns the reason why the member needs a restart. */
+  default Optional<String> failure() {
+    return Optional.empty();
   }
 
   default boolean isReady() {

@@ -16,6 +16,7 @@ import io.swarm4j.time.AdjustableTime;
 import io.swarm4j.time.RealTime;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -258,6 +259,11 @@ class SwarmClusterAutoConfiguration {
       @Override
       public List<String> warnings() {
         return node.warnings();
+      }
+
+      @Override
+      public Optional<String> failure() {
+        return node.failure();
       }
 
       @Override

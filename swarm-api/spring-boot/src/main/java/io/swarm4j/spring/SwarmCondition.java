@@ -29,6 +29,14 @@ record SwarmCondition(boolean up, Map<String, Object> details) {
         : new SwarmCondition(false, Map.of("cluster", member.now()));
   }
 
+  /** Determines whether the member can continue without a restart. */
+  static SwarmCondition liveness(ClusterTroubles member) {
+    return member
+        .failure()
+        .map(why -> new SwarmCondition(false, Map.of("failure", why)))
+        .orElseGet(() -> new SwarmCondition(true, Map.of()));
+  }
+
   /**
    * Determines the health of a swarm. If the member has troubles, the swarm is reported as down
    * without reading its state.

@@ -13,8 +13,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Fallback;
 
 /**
- * Adds indicators for the health and the readiness of the swarm to a Spring Boot 3 application. Set
- * {@code management.health.swarm.enabled} to false to disable both.
+ * Adds indicators for the health, the readiness and the liveness of the swarm to a Spring Boot 3
+ * application. Set {@code management.health.swarm.enabled} to false to disable them.
  *
  * @since 0.2.0
  */
@@ -52,6 +52,17 @@ public class SwarmHealth3AutoConfiguration {
   @ConditionalOnMissingBean(name = "swarmReadinessHealthIndicator")
   HealthIndicator swarmReadinessHealthIndicator() {
     return () -> health(SwarmCondition.readiness(troubles));
+  }
+
+  /**
+   * Creates the indicator {@code swarmLiveness}, which is meant for the health group {@code
+   * liveness}. It is down only if the cluster member needs a restart.
+   */
+  @Bean
+  @Fallback // Injection by type keeps finding the health indicator.
+  @ConditionalOnMissingBean(name = "swarmLivenessHealthIndicator")
+  HealthIndicator swarmLivenessHealthIndicator() {
+    return () -> health(SwarmCondition.liveness(troubles));
   }
 
   private static Health health(SwarmCondition condition) {

@@ -11,6 +11,8 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.node.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +77,7 @@ class SwarmClusterAutoConfigurationTest {
 
   @Test
   @Tag("slow")
-  void healthIsDownAndNamesMissingMembersUntilTheyHaveStarted() {
+  void healthIsDownAndNamesMissingMembersUntilTheyHaveStarted() throws IOException {
     List<String> members = TestCluster.freeAddresses(3);
     try (var first = member(members, 0)) {
       HealthIndicator health = first.getBean(HealthIndicator.class);
@@ -86,6 +88,9 @@ class SwarmClusterAutoConfigurationTest {
       HealthIndicator readiness =
           first.getBean("swarmReadinessHealthIndicator", HealthIndicator.class);
       assertThat(readiness.health().getStatus()).isEqualTo(Status.DOWN);
+      HealthIndicator liveness =
+          first.getBean("swarmLivenessHealthIndicator", HealthIndicator.class);
+      assertThat(liveness.health().getStatus()).isEqualTo(Status.UP);
       assertThat(first.getBean(ClusterProperties.class).toString()).doesNotContain(SECRET);
 
       try (var second = member(members, 1);
@@ -113,6 +118,11 @@ class SwarmClusterAutoConfigurationTest {
       SwarmNode alone = first.getBean(SwarmNode.class);
       TestCluster.await(() -> !alone.troubles().isEmpty(), alone::troubles);
       assertThat(readiness.health().getStatus()).as("without a majority").isEqualTo(Status.UP);
+      assertThat(liveness.health().getStatus()).as("without a majority").isEqualTo(Status.UP);
+
+      Files.delete(root.resolve("member-0/raft/member"));
+      TestCluster.await(() -> liveness.health().getStatus().equals(Status.DOWN), liveness::health);
+      assertThat(liveness.health().getDetails().toString()).contains("takes no part in the swarm");
     }
   }
 
