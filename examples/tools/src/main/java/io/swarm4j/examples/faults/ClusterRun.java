@@ -34,6 +34,7 @@ final class ClusterRun implements AutoCloseable {
   private final Duration failover;
   private final Consumer<String> log;
   private final MemberCluster cluster;
+  private final BrokenMemberFaults broken;
   private @Nullable Switchboard network;
   private @Nullable AddressFaults addresses;
   private @Nullable RecoveryFaults recovery;
@@ -59,7 +60,11 @@ final class ClusterRun implements AutoCloseable {
     TORN_TAILS,
     MISSED_GROWTH,
     BACKUP_WITHOUT_MAJORITY,
-    MISTAKEN_RESTORE;
+    MISTAKEN_RESTORE,
+    FULL_DISK,
+    HANGING_DISK,
+    ONE_WAY_PARTITION,
+    CPU_QUOTA;
 
     /** Checks whether the fault is a sequence of steps on a private network, without an action. */
     boolean isSequence() {
@@ -90,6 +95,7 @@ final class ClusterRun implements AutoCloseable {
     this.failover = failover;
     this.log = log;
     this.cluster = new MemberCluster(directory, failover, period(failover), size);
+    this.broken = new BrokenMemberFaults(cluster, size, failover, random);
   }
 
   /**
@@ -122,8 +128,16 @@ final class ClusterRun implements AutoCloseable {
     if (LoopDisks.isPossible()) {
       disks = new LoopDisks(directory);
     } else {
-      log.accept("skipping power failures and torn tails, because they need root and loop devices");
-      kinds.removeAll(List.of(Kind.POWER_FAILURE, Kind.TORN_TAILS));
+      log.accept(
+          "skipping power failures and failing disks, because they need root and loop devices");
+      kinds.removeAll(
+          List.of(Kind.POWER_FAILURE, Kind.TORN_TAILS, Kind.FULL_DISK, Kind.HANGING_DISK));
+    }
+    if (!Switchboard.hasFirewall() && kinds.remove(Kind.ONE_WAY_PARTITION)) {
+      log.accept("skipping one-way partitions, because they need nftables");
+    }
+    if (!CpuQuota.isPossible() && kinds.remove(Kind.CPU_QUOTA)) {
+      log.accept("skipping CPU quotas, because they need root and control groups");
     }
     if (Switchboard.isPossible()) {
       network = new Switchboard();
@@ -203,6 +217,10 @@ final class ClusterRun implements AutoCloseable {
           case MISSED_GROWTH -> Objects.requireNonNull(recovery).resizeWithout(member);
           case BACKUP_WITHOUT_MAJORITY -> Objects.requireNonNull(recovery).backUpAlone(member);
           case MISTAKEN_RESTORE -> Objects.requireNonNull(recovery).restoreOn(member);
+          case FULL_DISK -> broken.fillDisk(member, Objects.requireNonNull(disks));
+          case HANGING_DISK -> broken.hangDisk(member, Objects.requireNonNull(disks));
+          case ONE_WAY_PARTITION -> broken.closePorts(member, Objects.requireNonNull(network));
+          case CPU_QUOTA -> broken.throttle(member);
         };
     undo(action, member);
     if (List.of(Kind.ROTATED_ADDRESSES, Kind.REUSED_ADDRESS, Kind.POWER_FAILURE, Kind.TORN_TAILS)

@@ -74,6 +74,29 @@ final class LoopDisks implements AutoCloseable {
     }
   }
 
+  /** Fills a member's disk with a file beside its data. */
+  void fill(int member) throws IOException, InterruptedException {
+    Commands.run(
+        "sh",
+        "-c",
+        "fallocate -l 512M \"$0\"; for i in 1 2 3; do cat /dev/zero >> \"$0\"; sync -f \"$0\"; done",
+        ballast(member).toString());
+  }
+
+  void free(int member) throws IOException, InterruptedException {
+    Files.delete(ballast(member));
+    Commands.run("sync", "-f", root(member).toString());
+  }
+
+  /** Blocks all writes to a member's disk, or lets them continue. */
+  void freeze(int member, boolean frozen) throws IOException, InterruptedException {
+    Commands.run("fsfreeze", frozen ? "-f" : "-u", root(member).toString());
+  }
+
+  private Path ballast(int member) {
+    return root(member).resolve("ballast");
+  }
+
   private String image(int member) {
     return images.resolve("disk-" + member).toString();
   }

@@ -184,6 +184,10 @@ final class ManagerProcess implements AutoCloseable {
     return connection().process.info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
+  long pid() {
+    return connection().process.pid();
+  }
+
   private Connection connection() {
     return Objects.requireNonNull(connection, "the process was never started");
   }

@@ -426,7 +426,7 @@ public final class MemberCluster implements AutoCloseable {
     return leader(1);
   }
 
-  private int leader(int asked) throws InterruptedException {
+  int leader(int asked) throws InterruptedException {
     String[] answer = {""};
     await(
         "a leader",

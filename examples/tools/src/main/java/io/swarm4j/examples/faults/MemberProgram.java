@@ -143,6 +143,13 @@ final class MemberProgram {
     System.out.println("run " + call.run() + " " + call.token() + " " + due + " " + Instant.now());
   }
 
+  /** Writes about a megabyte to the log, and leaves only one record of it in the state. */
+  private static void fillLog(SwarmNode node) {
+    for (int i = 0; i < 18; i++) {
+      node.swarm().records("filler", Records.Codec.TEXT).put("latest", i + "x".repeat(60_000));
+    }
+  }
+
   private static String done(Runnable order) {
     order.run();
     return "OK";
@@ -152,6 +159,8 @@ final class MemberProgram {
     try {
       return switch (words[0]) {
         case "ping" -> "OK";
+        case "failure" -> "OK " + node.failure().orElse("");
+        case "fill" -> done(() -> fillLog(node));
         case "troubles" -> "OK " + String.join("; ", node.troubles());
         case "problems" -> "OK " + node.troubles() + node.warnings();
         case "notes" ->

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * A private network for one fault test. Each manager has its own network namespace, connected to a
@@ -88,6 +89,31 @@ final class Switchboard implements AutoCloseable {
 
   void plugIn(int number) throws IOException, InterruptedException {
     ip("-n", name, "link", "set", cable(number), "up");
+  }
+
+  /**
+   * Drops the packets to some ports of a manager, such as {@code 2377-2378}. Its own connections
+   * keep working.
+   */
+  void closePorts(int number, String ports) throws IOException, InterruptedException {
+    nft(
+        number,
+        "add table ip faults; add chain ip faults in { type filter hook input priority 0; }; add rule ip faults in tcp dport "
+            + ports
+            + " drop");
+  }
+
+  void openPorts(int number) throws IOException, InterruptedException {
+    nft(number, "delete table ip faults");
+  }
+
+  static boolean hasFirewall() {
+    return Files.exists(Path.of("/usr/sbin/nft"));
+  }
+
+  private void nft(int number, String script) throws IOException, InterruptedException {
+    Commands.run(
+        Stream.concat(prefix(number).stream(), Stream.of("nft", script)).toArray(String[]::new));
   }
 
   private String cable(int number) {
