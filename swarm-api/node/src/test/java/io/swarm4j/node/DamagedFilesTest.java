@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Truncates each file of a data directory, or flips a bit in it, after a clean shutdown. The next
- * start must either recover all data, or fail with an error that names the file.
+ * Truncates or removes each file of a data directory, or flips a bit in it, after a clean shutdown.
+ * The next start must either recover all data, or fail with an error that names the file.
  */
 @Tag("slow")
 @Timeout(300)
@@ -81,6 +81,7 @@ class DamagedFilesTest {
       flipped[at] ^= 1;
       all.put("flipped at " + at, flipped);
     }
+    all.put("removed", null);
     return all;
   }
 
@@ -105,10 +106,15 @@ class DamagedFilesTest {
       }
       for (Map.Entry<String, byte[]> damage : damages(Files.readAllBytes(file)).entrySet()) {
         Path copy = copy(original, root.resolve("copy" + tries++));
-        Files.write(copy.resolve(within), damage.getValue());
+        if (damage.getValue() == null) {
+          Files.delete(copy.resolve(within));
+        } else {
+          Files.write(copy.resolve(within), damage.getValue());
+        }
         String outcome = outcome(kind, copy);
         if (!outcome.equals(RECORDS + " records")
-            && !outcome.contains(copy.resolve(within).toString())) {
+            && !outcome.contains(
+                (damage.getValue() == null ? copy : copy.resolve(within)).toString())) {
           wrong.add(within + ", " + damage.getKey() + ": " + outcome);
         }
       }
