@@ -129,6 +129,29 @@ record LogFiles(
     }
   }
 
+  /**
+   * Deletes the segments that a snapshot from the leader has replaced, and returns whether there
+   * were any. Ratis ignores a failure to close or delete them, and then refuses them at its next
+   * start.
+   */
+  boolean dropReplacedSegments() throws IOException {
+    int replaced = 0;
+    for (int i = 0; snapshot != null && i + 1 < segments.size(); i++) {
+      long[] bounds = bounds(segments.get(i));
+      long next = bounds(segments.get(i + 1))[0];
+      long last =
+          bounds.length == 1 ? readOpen(segments.get(i), entry -> {}).nextIndex() - 1 : bounds[1];
+      if (Math.max(last, next - 1) <= lastEntryOf(snapshot).getIndex()
+          && (bounds.length == 1 || next != last + 1)) {
+        replaced = i + 1;
+      }
+    }
+    for (LogSegmentPath segment : segments.subList(0, replaced)) {
+      Files.delete(segment.getPath());
+    }
+    return replaced > 0;
+  }
+
   /** Removes the remains of an interrupted write, which Ratis would refuse to read. */
   void dropTornTail(Path group) throws IOException {
     OpenSegment torn = end.torn();

@@ -62,6 +62,9 @@ final class MetadataRepair {
   static boolean run(Path group, Instant now, Supplier<List<RaftPeer>> certainVoters)
       throws IOException {
     LogFiles files = LogFiles.of(group);
+    if (files.dropReplacedSegments()) {
+      files = LogFiles.of(group);
+    }
     new MetadataRepair(group, files).repair(now, certainVoters);
     return files.snapshot() != null;
   }

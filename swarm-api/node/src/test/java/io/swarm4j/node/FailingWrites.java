@@ -113,6 +113,7 @@ final class FailingWrites {
           () -> {
             operate(members);
             members.heal();
+            members.assertLedgerOn(victim);
           });
       members.heal();
       members.write();

@@ -23,11 +23,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FailingWritesTest {
   @ParameterizedTest
   @CsvSource({
-    "FOUNDING, write .*raft-meta.tmp",
+    "FOUNDING, write .*raft-meta.tmp|sync .*/tmp",
     "JOINING, rename .*member.tmp",
     "ELECTION_AND_RESTART, write .*raft-meta.tmp",
     "SNAPSHOT, rename .*log_inprogress_#",
-    "RECEIVED_SNAPSHOT, write .*raft-meta.conf.tmp",
+    "RECEIVED_SNAPSHOT, write .*raft-meta.conf.tmp|rename .*log_inprogress_#",
     "CHANGE_OF_VOTERS, write .*raft-meta.conf.tmp",
     "ROTATION_OF_ROOT, rename .*certificate.pem.tmp",
     "SINGLE_MANAGER, rename .*data-keys.tmp"

@@ -382,7 +382,10 @@ public final class ManagerPart implements AutoCloseable {
     return group.isOnlyMember();
   }
 
-  /** Returns a stage that completes when this manager becomes the leader for the first time. */
+  /**
+   * Returns a stage that completes when this manager becomes the leader for the first time, or
+   * fails if its log fails before that.
+   */
   public CompletionStage<@Nullable Void> leads() {
     return leads;
   }
@@ -570,6 +573,7 @@ public final class ManagerPart implements AutoCloseable {
     // address must take effect again when that override expires.
     managerNodes.forEach(this::learnPeer);
     autolock.poll();
+    manager.store().failure().ifPresent(leads::completeExceptionally);
     manager.loop().schedule(LEARN_PERIOD, this::learnPeers);
   }
 
