@@ -9,8 +9,8 @@ import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * partition. A fault has an action that begins it and an action that ends it. Creating a fault has
  * no effect until it is passed to a {@link FaultScript} or a {@link Plan}.
  *
- * <p>Machines are named m1, m2, … for managers and w1, w2, … for workers. A fault does nothing if
- * the machine that it names does not exist.
+ * <p>Machines are named m1, m2, … for managers and w1, w2, … for workers. A service can be named
+ * without the prefix of its stack, and a slot as in {@code db.2}. A fault does nothing if its name
+ * matches nothing. Closing the swarm prints a warning for each name that has never matched.
  *
  * @since 0.2.0
  */
@@ -68,7 +69,7 @@ public class InjectedFault {
    */
   public static InjectedFault powerOff(String machine) {
     return onMachine(
-        machine, "loses power", c -> c.powerOff(machine, false), c -> c.powerOn(machine));
+        machine, "loses power", (c, name) -> c.powerOff(name, false), (c, name) -> c.powerOn(name));
   }
 
   /**
@@ -81,8 +82,8 @@ public class InjectedFault {
     return onMachine(
         machine,
         "is shut down",
-        c -> c.power().shutDown(c.machine(machine), () -> {}),
-        c -> c.powerOn(machine));
+        (c, name) -> c.power().shutDown(c.machine(name), () -> {}),
+        (c, name) -> c.powerOn(name));
   }
 
   /**
@@ -91,7 +92,7 @@ public class InjectedFault {
    */
   public static InjectedFault destroy(String machine) {
     return onMachine(
-        machine, "is destroyed", c -> c.powerOff(machine, true), c -> c.powerOn(machine));
+        machine, "is destroyed", (c, name) -> c.powerOff(name, true), (c, name) -> c.powerOn(name));
   }
 
   /**
@@ -99,7 +100,7 @@ public class InjectedFault {
    * process restarts when the fault ends.
    */
   public static InjectedFault kill(String machine) {
-    return onMachine(machine, "is killed", c -> c.kill(machine), c -> c.powerOn(machine));
+    return onMachine(machine, "is killed", (c, name) -> c.kill(name), (c, name) -> c.powerOn(name));
   }
 
   /**
@@ -122,8 +123,8 @@ public class InjectedFault {
     return onMachine(
         machine,
         "restarts in place",
-        c -> c.power().restartInPlace(c.machine(machine), wait),
-        c -> c.powerOn(machine));
+        (c, name) -> c.power().restartInPlace(c.machine(name), wait),
+        (c, name) -> c.powerOn(name));
   }
 
   /**
@@ -137,7 +138,10 @@ public class InjectedFault {
   public static InjectedFault rename(String machine, String hostname) {
     HostNames.require(hostname);
     return onMachine(
-        machine, "gets the name " + hostname, c -> c.machine(machine).hostname = hostname, c -> {});
+        machine,
+        "gets the name " + hostname,
+        (c, name) -> c.machine(name).hostname = hostname,
+        (c, name) -> {});
   }
 
   /**
@@ -182,11 +186,11 @@ public class InjectedFault {
     return onMachine(
         machine,
         "is cut off",
-        cluster -> {
-          cluster.network().mute(machine);
-          cluster.network().deafen(machine);
+        (cluster, name) -> {
+          cluster.network().mute(name);
+          cluster.network().deafen(name);
         },
-        cluster -> cluster.network().reconnect(machine));
+        (cluster, name) -> cluster.network().reconnect(name));
   }
 
   /**
@@ -196,8 +200,8 @@ public class InjectedFault {
     return onMachine(
         machine,
         "is not heard",
-        cluster -> cluster.network().mute(machine),
-        cluster -> cluster.network().reconnect(machine));
+        (cluster, name) -> cluster.network().mute(name),
+        (cluster, name) -> cluster.network().reconnect(name));
   }
 
   /** Returns a fault that drops all messages to a machine. The machine can still send messages. */
@@ -205,16 +209,22 @@ public class InjectedFault {
     return onMachine(
         machine,
         "hears nobody",
-        cluster -> cluster.network().deafen(machine),
-        cluster -> cluster.network().reconnect(machine));
+        (cluster, name) -> cluster.network().deafen(name),
+        (cluster, name) -> cluster.network().reconnect(name));
   }
 
   /** Returns a fault that drops all messages between two groups of machines, in both directions. */
   public static InjectedFault partition(List<String> some, List<String> others) {
+    List<String> one = some.stream().map(FaultNames::machine).toList();
+    List<String> other = others.stream().map(FaultNames::machine).toList();
     return of(
-        some + " and " + others + " are parted",
-        cluster -> cluster.network().partition(some, others),
-        cluster -> cluster.network().rejoin(some, others));
+        one + " and " + other + " are parted",
+        cluster -> {
+          one.forEach(cluster.faultNames()::hasMachine);
+          other.forEach(cluster.faultNames()::hasMachine);
+          cluster.network().partition(one, other);
+        },
+        cluster -> cluster.network().rejoin(one, other));
   }
 
   /**
@@ -236,8 +246,8 @@ public class InjectedFault {
     return onMachine(
         machine,
         "has a slow disk",
-        cluster -> cluster.disk(machine, perWrite, false),
-        cluster -> cluster.disk(machine, Duration.ZERO, false));
+        (cluster, name) -> cluster.disk(name, perWrite, false),
+        (cluster, name) -> cluster.disk(name, Duration.ZERO, false));
   }
 
   /**
@@ -248,8 +258,8 @@ public class InjectedFault {
     return onMachine(
         machine,
         "has a full disk",
-        cluster -> cluster.disk(machine, Duration.ZERO, true),
-        cluster -> cluster.disk(machine, Duration.ZERO, false));
+        (cluster, name) -> cluster.disk(name, Duration.ZERO, true),
+        (cluster, name) -> cluster.disk(name, Duration.ZERO, false));
   }
 
   /**
@@ -263,8 +273,8 @@ public class InjectedFault {
     return onMachine(
         machine,
         "has a disk that hangs",
-        cluster -> cluster.hangDisk(machine),
-        cluster -> cluster.disk(machine, Duration.ZERO, false));
+        (cluster, name) -> cluster.hangDisk(name),
+        (cluster, name) -> cluster.disk(name, Duration.ZERO, false));
   }
 
   /**
@@ -275,8 +285,8 @@ public class InjectedFault {
     return onMachine(
         machine,
         "has a clock that is off by " + skew,
-        cluster -> cluster.skewClock(machine, skew),
-        cluster -> cluster.skewClock(machine, Duration.ZERO));
+        (cluster, name) -> cluster.skewClock(name, skew),
+        (cluster, name) -> cluster.skewClock(name, Duration.ZERO));
   }
 
   /**
@@ -286,8 +296,8 @@ public class InjectedFault {
     return onMachine(
         machine,
         "has a runtime that is slower by " + extra,
-        cluster -> cluster.runtime(machine).slowDown(extra),
-        cluster -> cluster.runtime(machine).slowDown(Duration.ZERO));
+        (cluster, name) -> cluster.runtime(name).slowDown(extra),
+        (cluster, name) -> cluster.runtime(name).slowDown(Duration.ZERO));
   }
 
   /**
@@ -298,8 +308,8 @@ public class InjectedFault {
     return onMachine(
         machine,
         "has a runtime that fails " + Math.round(100 * probability) + " % of starts",
-        cluster -> cluster.runtime(machine).failStarts(probability),
-        cluster -> cluster.runtime(machine).failStarts(0));
+        (cluster, name) -> cluster.runtime(name).failStarts(probability),
+        (cluster, name) -> cluster.runtime(name).failStarts(0));
   }
 
   /**
@@ -334,32 +344,29 @@ public class InjectedFault {
   }
 
   private static @Nullable Task anyRunning(SimulatedCluster cluster, String service) {
-    var found = cluster.view().serviceNamed(service);
     List<Task> running =
-        found == null
-            ? List.of()
-            : cluster.view().tasksOf(found.id()).stream()
-                .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
-                .toList();
+        cluster.faultNames().tasks(service).stream()
+            .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
+            .toList();
     return running.isEmpty() ? null : running.get(cluster.chance().nextInt(running.size()));
   }
 
   private static InjectedFault onMachine(
       String machine,
       String what,
-      Consumer<SimulatedCluster> begin,
-      Consumer<SimulatedCluster> end) {
-    Predicate<SimulatedCluster> present = cluster -> cluster.machines().contains(machine);
+      BiConsumer<SimulatedCluster, String> begin,
+      BiConsumer<SimulatedCluster, String> end) {
+    String name = FaultNames.machine(machine);
     return new InjectedFault(
-        machine + " " + what,
+        name + " " + what,
         cluster -> {
-          if (present.test(cluster)) {
-            begin.accept(cluster);
+          if (cluster.faultNames().hasMachine(name)) {
+            begin.accept(cluster, name);
           }
         },
         cluster -> {
-          if (present.test(cluster)) {
-            end.accept(cluster);
+          if (cluster.machines().contains(name)) {
+            end.accept(cluster, name);
           }
         });
   }

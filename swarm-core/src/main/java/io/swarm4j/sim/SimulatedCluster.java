@@ -69,6 +69,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final Chance chance;
   private final Ids ids;
   private final FaultScript faults;
+  private final FaultNames faultNames = new FaultNames(this);
   private @Nullable SimulatedMembers members;
 
   private SimulatedCluster(SimulationOptions options) {
@@ -470,6 +471,7 @@ public final class SimulatedCluster implements AutoCloseable {
    */
   public void forget(String name) {
     if (machines.has(name)) {
+      faultNames.exists(name);
       SimulatedMachine machine = machine(name);
       machines.remove(machine);
       power.stop(machine, true);
@@ -615,6 +617,10 @@ public final class SimulatedCluster implements AutoCloseable {
     trace.add(time.elapsed(), what);
   }
 
+  FaultNames faultNames() {
+    return faultNames;
+  }
+
   Supervision supervision() {
     return supervision;
   }
@@ -665,9 +671,13 @@ public final class SimulatedCluster implements AutoCloseable {
     return view().tasks().stream().filter(task -> task.state() == TaskState.RUNNING).count();
   }
 
-  /** Stops all machines and their tasks. */
+  /**
+   * Stops all machines and their tasks, and prints a warning for each name of a fault that has
+   * never matched.
+   */
   @Override
   public void close() {
+    faultNames.printWarnings();
     consensus.close();
     for (SimulatedMachine machine : machines.all()) {
       power.stop(machine, true);

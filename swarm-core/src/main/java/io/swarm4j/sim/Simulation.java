@@ -31,6 +31,11 @@ public final class Simulation {
    */
   private static final int MAX_STEPS_PER_INSTANT = 200_000;
 
+  /**
+   * The number of trace lines that a whole run keeps. The runs that minimize a failure keep fewer.
+   */
+  private static final int KEPT_TRACE = 200;
+
   private final SimulatedParts parts;
   private final Scenario scenario;
 
@@ -63,7 +68,7 @@ public final class Simulation {
    */
   public Outcome run(long seed) {
     List<Plan.Step> steps = scenario.plan(seed).steps();
-    return play(seed, steps, 200);
+    return play(seed, steps, KEPT_TRACE);
   }
 
   /**
@@ -133,6 +138,11 @@ public final class Simulation {
             cluster.trace().count(),
             cluster.time().elapsed(),
             violation);
+    if (keptTrace < KEPT_TRACE
+        || Scenarios.all().stream().anyMatch(own -> own.name().equals(scenario.name()))) {
+      // Minimized runs and the built-in scenarios name absent services on purpose.
+      cluster.faultNames().discardWarnings();
+    }
     cluster.close();
     return outcome;
   }

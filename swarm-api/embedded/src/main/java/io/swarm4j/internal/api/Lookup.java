@@ -1,6 +1,5 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.internal.ServiceNames;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Id;
@@ -20,6 +19,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
+import io.swarm4j.store.internal.ServiceNames;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.swarm4j.internal.faults;
 
 import io.swarm4j.Faults;
-import io.swarm4j.internal.ServiceNames;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Service;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ServiceNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

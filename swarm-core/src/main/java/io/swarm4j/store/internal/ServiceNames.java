@@ -1,4 +1,4 @@
-package io.swarm4j.internal;
+package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Quota;
 import io.swarm4j.model.Service;
