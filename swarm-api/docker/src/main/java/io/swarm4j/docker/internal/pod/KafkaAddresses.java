@@ -7,6 +7,8 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.store.View;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the ports of localhost in the responses of a Kafka broker on one connection. A broker
@@ -25,7 +28,7 @@ import java.util.regex.Pattern;
  * <p>Kafka writes an address as a host name followed by a port of four bytes, so only the headers
  * of messages are parsed. The same bytes could be a user's data. A connection is therefore changed
  * only if it begins with the request ApiVersions, as that of every Kafka client does, and only in
- * the responses that advertise brokers and have no records.
+ * the responses that advertise brokers. {@link KafkaRecords} skips the records in those responses.
  */
 final class KafkaAddresses {
   private static final List<ByteBuffer> HOSTS =
@@ -35,8 +38,18 @@ final class KafkaAddresses {
   private static final int API_VERSIONS = 18;
   private static final int MAX_FIRST_REQUEST = 1024;
 
-  /** The requests Metadata, FindCoordinator, DescribeQuorum and DescribeCluster. */
-  private static final Set<Integer> ASK_FOR_BROKERS = Set.of(3, 10, 55, 60);
+  /**
+   * The requests Metadata, FindCoordinator, DescribeQuorum, DescribeCluster and ShareAcknowledge.
+   */
+  private static final Set<Integer> ASK_FOR_BROKERS = Set.of(3, 10, 55, 60, 79);
+
+  private static final int PRODUCE = 0;
+  private static final int FETCH = 1;
+  private static final int SHARE_FETCH = 78;
+  private static final int FIRST_PRODUCE_WITH_BROKERS = 10;
+
+  /** How many requests Produce are remembered. Those with {@code acks=0} are never answered. */
+  private static final int MAX_PRODUCES = 1024;
 
   private final Map<Integer, Integer> replacements;
 
@@ -46,12 +59,14 @@ final class KafkaAddresses {
   /** The header of a response has its size and correlation id. */
   private final Messages responses = new Messages(8);
 
-  /** The correlation ids of the unanswered requests for brokers. */
-  private final Set<Integer> awaited = ConcurrentHashMap.newKeySet();
+  /** The responses that may advertise brokers and have yet to arrive, by correlation id. */
+  private final Map<Integer, KafkaRecords> awaited = new ConcurrentHashMap<>();
+
+  private final Deque<Integer> produces = new ArrayDeque<>();
 
   private volatile boolean isKafka;
   private boolean hasBegun;
-  private boolean advertises;
+  private @Nullable KafkaRecords current;
   private byte[] heldBack = new byte[0];
 
   /**
@@ -100,9 +115,27 @@ final class KafkaAddresses {
           Integer.compareUnsigned(header.getInt(0), MAX_FIRST_REQUEST) < 0
               && type == API_VERSIONS
               && header.get(6) == 0;
-    } else if (isKafka && ASK_FOR_BROKERS.contains(type)) {
-      awaited.add(header.getInt(8));
+    } else if (isKafka) {
+      KafkaRecords response = responseTo(type, header.getShort(6));
+      if (response != null) {
+        awaited.put(header.getInt(8), response);
+      }
+      if (type == PRODUCE) {
+        produces.add(header.getInt(8));
+        if (produces.size() > MAX_PRODUCES) {
+          awaited.remove(produces.remove());
+        }
+      }
     }
+  }
+
+  private static @Nullable KafkaRecords responseTo(int type, int version) {
+    return switch (type) {
+      case FETCH -> KafkaRecords.ofFetch(version);
+      case SHARE_FETCH -> KafkaRecords.ofShareFetch(version);
+      case PRODUCE -> version >= FIRST_PRODUCE_WITH_BROKERS ? KafkaRecords.none() : null;
+      default -> ASK_FOR_BROKERS.contains(type) ? KafkaRecords.none() : null;
+    };
   }
 
   /**
@@ -120,10 +153,11 @@ final class KafkaAddresses {
     heldBack = new byte[0];
     responses.split(
         all.slice(held, all.limit() - held),
-        header -> advertises = awaited.remove(header.getInt(4)),
+        header -> current = awaited.remove(header.getInt(4)),
         (at, count, complete) -> {
-          if (advertises) {
-            int start = at == 0 ? 0 : held + at;
+          if (current != null) {
+            int from = at + current.skip(all.slice(held + at, count));
+            int start = from == 0 ? 0 : held + from;
             int end = held + at + count;
             replacePorts(all.slice(start, end - start));
             if (!complete) {

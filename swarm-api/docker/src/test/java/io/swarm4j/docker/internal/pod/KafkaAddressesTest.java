@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KafkaAddressesTest {
@@ -76,5 +77,30 @@ class KafkaAddressesTest {
       }
     }
     return all.array();
+  }
+
+  @ParameterizedTest(name = "{0} {2}")
+  @CsvFileSource(resources = "kafka-responses.csv")
+  void theBrokerAfterTheRecordsIsReplacedAndTheRecordsStay(
+      String name, short type, short version, String body) {
+    String response = HexFormat.of().toHexDigits(body.length() / 2 + 5) + "0000000200" + body;
+    byte[] sent = HexFormat.of().parseHex(response);
+    for (int size = 1; size <= sent.length; size++) {
+      KafkaAddresses connection = new KafkaAddresses(Map.of(0x2384, 0xa028));
+      connection.sent(ByteBuffer.wrap(HexFormat.of().parseHex(KAFKA)));
+      connection.sent(
+          ByteBuffer.allocate(12).putInt(8).putShort(type).putShort(version).putInt(2).flip());
+      ByteBuffer passed = ByteBuffer.allocate(sent.length);
+
+      for (int at = 0; at < sent.length; at += size) {
+        passed.put(
+            connection.received(
+                ByteBuffer.wrap(Arrays.copyOfRange(sent, at, Math.min(sent.length, at + size)))));
+      }
+
+      assertThat(HexFormat.of().formatHex(passed.array()))
+          .as("in pieces of %d bytes", size)
+          .isEqualTo(response.replaceFirst("(.*)2384", "$1a028"));
+    }
   }
 }
