@@ -88,7 +88,9 @@ final class ComposeFields {
                   remedy == null ? Code.INVALID : Code.UNSUPPORTED,
                   section.under(key),
                   key,
-                  remedy == null ? "unknown key" + suggestionFor(key) : remedy));
+                  remedy == null
+                      ? "unknown key" + UnusualSpaces.hint(key) + suggestionFor(key)
+                      : remedy));
     }
   }
 

@@ -402,6 +402,7 @@ record Value(ReadContext reading, Yaml node, Mark mark, String path) {
             + what
             + ", but found "
             + node.kind()
+            + UnusualSpaces.hint(Tree.text(node))
             + (isNull() ? "; write a value or remove the key" : "")
             + (!isNull() && path.matches("services\\.[^.]+")
                 ? "; this key is read as the name of a service, so put the service's settings under"

@@ -83,6 +83,10 @@ final class YamlReader {
       reader = new YamlReader(file, text, faults);
       return reader.document();
     } catch (MarkedYamlEngineException malformed) {
+      Optional<ComposeFault> space = UnusualSpaces.find(file, text, YamlReader::firstSyntaxError);
+      if (space.isPresent()) {
+        throw new ComposeException(List.of(space.get()));
+      }
       Mark mark = mark(file, malformed.getProblemMark().or(malformed::getContextMark));
       String context = malformed.getContext() == null ? "" : malformed.getContext() + ": ";
       String problem = context + malformed.getProblem();
@@ -105,6 +109,17 @@ final class YamlReader {
     } catch (YamlEngineException malformed) {
       Mark mark = reader == null ? new Mark(file, 1, 1) : reader.last;
       throw refuse(mark, Code.INVALID, "malformed YAML: " + malformed.getMessage());
+    }
+  }
+
+  private static int firstSyntaxError(String text) {
+    try {
+      new YamlReader("", text, fault -> {}).document();
+      return Integer.MAX_VALUE;
+    } catch (MarkedYamlEngineException malformed) {
+      return mark("", malformed.getProblemMark().or(malformed::getContextMark)).line();
+    } catch (YamlEngineException | ComposeException other) {
+      return Integer.MAX_VALUE;
     }
   }
 

@@ -272,4 +272,22 @@ class YamlReaderTest {
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining("stackName");
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "services:~;  web:;    image: i | 1",
+        "services:;  web:~;    image: i | 2",
+        "services:;  web:;    image:~i;    user: u | 3",
+        "services:;  web:;    user: u;    image:~i;    tty: true | 4",
+        "services:;  web:;    user: a~b;    ports:~;      - 80 | 4",
+        "services:;  web:;    image:~i | 3",
+        "services:;  web:;    image: i;    user~: u | 4"
+      })
+  void aNoBreakSpaceIsReportedInItsOwnLine(String text, int line) {
+    assertThat(Yml.faults(text.replace(';', '\n').replace('~', '\u00a0')).get(0))
+        .startsWith("c.yml:" + line + ":")
+        .contains("no-break space (U+00A0)", "ordinary space");
+  }
 }
