@@ -1,5 +1,6 @@
 package io.swarm4j;
 
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -52,8 +53,8 @@ public interface Faults {
    * }
    * }</pre>
    *
-   * <p>The other side of the fault must publish a port or be a container. Otherwise the fault is
-   * refused.
+   * <p>The other side of the fault must publish a port or be a container, unless the {@link #proxy}
+   * is open. Otherwise the fault is refused.
    *
    * @since 0.5.0
    */
@@ -224,6 +225,27 @@ public interface Faults {
    * @throws io.swarm4j.model.InvalidSpecException if the name is that of a node or slot
    */
   void serverOnly(String service);
+
+  /**
+   * Returns the address of a SOCKS5 proxy through which the test's own clients reach the services
+   * by their names, on any TCP port. Its connections count as those of {@link #APPLICATION}.
+   *
+   * <pre>{@code
+   * var proxy = new java.net.Proxy(java.net.Proxy.Type.SOCKS, swarm.faults().proxy());
+   * var page = java.net.URI.create("http://orders:8080/").toURL().openConnection(proxy);
+   * }</pre>
+   *
+   * <p>The first call opens the proxy at a free port of 127.0.0.1, where it stays until the swarm
+   * closes. The proxy needs no login, and leads only to the tasks of this swarm that belong to no
+   * tenant.
+   *
+   * @return the address of this swarm's proxy
+   * @throws io.swarm4j.model.ConflictException if the swarm has no data plane in user space
+   * @since 0.8.0
+   */
+  default InetSocketAddress proxy() {
+    throw new UnsupportedOperationException("proxy");
+  }
 
   /**
    * Ends all faults, and waits until the nodes are ready again.

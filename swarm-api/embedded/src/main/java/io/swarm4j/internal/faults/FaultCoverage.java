@@ -102,13 +102,13 @@ final class FaultCoverage {
   /**
    * Checks whether the rules of an injected network fault can affect a client outside the swarm,
    * such as the test itself. Only containers and the services that publish a port are considered,
-   * because such a client can reach no others.
+   * because such a client can reach no others without the proxy.
    */
-  boolean reachesApplication(List<TrafficRule> rules) {
+  boolean reachesApplication(List<TrafficRule> rules, boolean hasProxy) {
     View view = views.get();
     List<Peer> published = new ArrayList<>(packets.containers());
     for (Service service : view.services()) {
-      if (!service.endpoint().ports().isEmpty()) {
+      if (hasProxy || !service.endpoint().ports().isEmpty()) {
         // Adds a placeholder that stands for any task of the service, because the service's tasks
         // may not have started yet.
         published.add(new Peer("", service.qualifiedName(), ""));

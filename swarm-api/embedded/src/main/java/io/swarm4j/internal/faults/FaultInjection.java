@@ -7,11 +7,15 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -62,8 +66,23 @@ public final class FaultInjection implements AutoCloseable {
             views,
             new FaultEffectWaiter(rules, tasks, power, this.managers),
             new FaultCoverage(views, tasks, packets, () -> relays != null),
-            outages);
+            outages,
+            this::openProxy);
     rules.watch(this::enforce);
+  }
+
+  private InetSocketAddress openProxy() {
+    TaskRelays present = relays;
+    if (present == null) {
+      throw new ConflictException(
+          "the proxy cannot be opened, because this swarm has no data plane in user space");
+    }
+    try {
+      return present.openProxy();
+    } catch (IOException failure) {
+      throw new UnavailableException(
+          "the proxy cannot be opened: " + failure.getMessage(), failure);
+    }
   }
 
   /**

@@ -2,6 +2,7 @@ package io.swarm4j.internal.faults;
 
 import io.swarm4j.Faults;
 import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.TrackedFaults;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.internal.faults.TrafficRule.Effect;
@@ -13,6 +14,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * intercepted, so a test may have to declare with {@link #serverOnly} that such a program opens
  * none.
  */
-final class FaultsApi implements Faults {
+final class FaultsApi implements TrackedFaults {
   private static final Logger LOG = LoggerFactory.getLogger(FaultsApi.class);
   private static final Duration MAX_LATENCY = Duration.ofHours(1);
 
@@ -53,9 +55,11 @@ final class FaultsApi implements Faults {
   private final FaultEffectWaiter settling;
   private final TaskSignals signals;
   private final Outages outages;
+  private final Supplier<InetSocketAddress> proxyOpener;
   private final List<ActiveFault> activeFaults = new CopyOnWriteArrayList<>();
   private final List<Event> timeline = new CopyOnWriteArrayList<>();
   private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private @Nullable InetSocketAddress proxy;
   private boolean closed;
 
   FaultsApi(
@@ -63,7 +67,9 @@ final class FaultsApi implements Faults {
       Supplier<View> views,
       FaultEffectWaiter settling,
       FaultCoverage coverage,
-      Outages outages) {
+      Outages outages,
+      Supplier<InetSocketAddress> proxyOpener) {
+    this.proxyOpener = proxyOpener;
     this.outages = outages;
     this.waiting = waiting;
     this.views = views;
@@ -168,11 +174,13 @@ final class FaultsApi implements Faults {
     requireOpen();
     boolean namesApplication =
         named.stream().anyMatch(side -> side.kind() == FaultTarget.Kind.APPLICATION);
-    if (named.size() <= 2 && namesApplication && !coverage.reachesApplication(added)) {
+    if (named.size() <= 2
+        && namesApplication
+        && !coverage.reachesApplication(added, proxy != null)) {
       throw new ConflictException(
           text
               + " is refused, because it cannot affect a connection: the application reaches only"
-              + " containers and published ports, so publish a port of the other side");
+              + " containers and published ports, so publish a port of the other side, or open Faults.proxy() first");
     }
     coverage
         .findBypass(added)
@@ -193,7 +201,7 @@ final class FaultsApi implements Faults {
   }
 
   /** Logs a warning, and also prints it, because many test suites have no logger. */
-  private static void report(String warning) {
+  static void report(String warning) {
     LOG.warn("{}", warning);
     System.err.println("swarm4j: warning: " + warning);
   }
@@ -411,8 +419,28 @@ final class FaultsApi implements Faults {
   }
 
   @Override
-  public synchronized void heal() {
+  public synchronized InetSocketAddress proxy() {
+    requireOpen();
+    if (proxy == null) {
+      proxy = proxyOpener.get();
+    }
+    return proxy;
+  }
+
+  @Override
+  public synchronized List<Active> active() {
+    return List.copyOf(activeFaults);
+  }
+
+  @Override
+  public void heal() {
+    heal(fault -> true);
+  }
+
+  @Override
+  public synchronized void heal(Predicate<Active> selected) {
     List<ActiveFault> faults = new ArrayList<>(activeFaults);
+    faults.removeIf(selected.negate());
     Collections.reverse(faults);
     RuntimeException first = null;
     for (ActiveFault fault : faults) {

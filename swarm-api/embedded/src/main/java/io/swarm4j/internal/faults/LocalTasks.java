@@ -33,6 +33,12 @@ final class LocalTasks {
    */
   private final Map<Ip, LocalTask> byAddress = new ConcurrentHashMap<>();
 
+  /**
+   * The slots that each host name has led to. An entry outlasts its tasks, so that the name stays
+   * known.
+   */
+  private final Map<String, Set<String>> slotsByName = new ConcurrentHashMap<>();
+
   private final Set<TaskId> covered = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> relayed = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> resolving = ConcurrentHashMap.newKeySet();
@@ -50,6 +56,9 @@ final class LocalTasks {
     LocalTask task =
         new LocalTask(context.task().id(), peer, TaskAddresses.assigned(context), container);
     live.put(task.id(), task);
+    for (String name : NamedRoutes.namesOf(context)) {
+      slotsByName.computeIfAbsent(name, first -> ConcurrentHashMap.newKeySet()).add(peer.slot());
+    }
     task.addresses().forEach(address -> byAddress.put(address, task));
     Callbacks.whenComplete(container.exit(), (exit, failure) -> ended(task));
     return task;
@@ -84,6 +93,11 @@ final class LocalTasks {
 
   void releaseAddressesOnEngine(Collection<Ip> addresses) {
     addresses.forEach(byAddress::remove);
+  }
+
+  /** Returns the slots whose tasks have or had a host name, which must be in lower case. */
+  Set<String> slotsNamed(String host) {
+    return slotsByName.getOrDefault(host, Set.of());
   }
 
   @Nullable LocalTask at(Ip address) {

@@ -154,15 +154,15 @@ final class RelayLoop implements AutoCloseable {
 
   /**
    * Makes the loop call {@link Relay#advance} whenever the channel is ready for one of the given
-   * {@link SelectionKey} operations. The operations replace those that were registered for the
-   * channel before.
+   * {@link SelectionKey} operations. The operations and the relay replace those that were
+   * registered for the channel before.
    */
   void await(SelectableChannel channel, int operations, Relay relay) throws IOException {
     SelectionKey key = channel.keyFor(selector);
     if (key == null) {
       channel.register(selector, operations, relay);
     } else {
-      key.interestOps(operations);
+      key.interestOps(operations).attach(relay);
     }
   }
 

@@ -90,6 +90,12 @@ final class TaskRelays implements BackendRelays {
     return new RelayedNames(names);
   }
 
+  /** Opens a {@link SocksProxy}, which lasts as long as the relay loop, and returns its address. */
+  InetSocketAddress openProxy() throws IOException {
+    return call(
+        result -> result.complete(SocksProxy.open(loop, new NamedRoutes(routes), this::relay)));
+  }
+
   private StreamRelay relay(Route route) {
     StreamRelay relay = new StreamRelay(loop, rules, streamCallers, route);
     loop.add(relay);

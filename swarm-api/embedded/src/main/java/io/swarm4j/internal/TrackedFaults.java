@@ -1,0 +1,16 @@
+package io.swarm4j.internal;
+
+import io.swarm4j.Faults;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The faults of a swarm, with the operations that a test framework needs to end only some of them.
+ */
+public interface TrackedFaults extends Faults {
+  /** Returns the faults that are in force, oldest first. */
+  List<Faults.Active> active();
+
+  /** Ends the selected faults in the way in which {@link #heal()} ends all faults. */
+  void heal(Predicate<Faults.Active> selected);
+}
