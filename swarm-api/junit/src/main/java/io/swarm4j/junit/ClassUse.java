@@ -19,6 +19,7 @@ record ClassUse(SharedSwarm swarm, boolean ownsSwarm, SystemProperties propertie
     SharedSwarm swarm =
         test.shared() ? shared(test, context, retriable) : new SharedSwarm(test, context);
     try {
+      swarm.admit(context);
       return new ClassUse(swarm, !test.shared(), swarm.setProperties(context));
     } catch (RuntimeException clash) {
       if (!test.shared()) {

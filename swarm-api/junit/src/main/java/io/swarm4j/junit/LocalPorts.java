@@ -132,6 +132,11 @@ final class LocalPorts implements AutoCloseable {
     return filled;
   }
 
+  /** Replaces each placeholder of a property by the port on which the service itself listens. */
+  static String withTargetPorts(String value) {
+    return PLACEHOLDER.matcher(value).replaceAll("$3");
+  }
+
   private static int port(String text, Stack stack) {
     ServicePort wanted = ServicePort.parse(text, stack, PLACE);
     return stack.services().stream()

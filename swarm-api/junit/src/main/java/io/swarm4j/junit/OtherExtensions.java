@@ -24,6 +24,21 @@ record OtherExtensions(
 
   private static final String SPRING = "SpringExtension";
 
+  /** Whether Spring's test framework is available. Only then may {@link SpringBeans} be loaded. */
+  static final boolean HAS_SPRING = hasSpring();
+
+  private static boolean hasSpring() {
+    try {
+      return OtherExtensions.class
+          .getModule()
+          .canRead(
+              Class.forName("org.springframework.test.context.junit.jupiter." + SPRING)
+                  .getModule());
+    } catch (ClassNotFoundException | LinkageError absent) {
+      return false;
+    }
+  }
+
   static OtherExtensions of(Class<?> testClass) {
     List<Class<? extends Extension>> all =
         AnnotationSupport.findRepeatableAnnotations(testClass, ExtendWith.class).stream()

@@ -3,6 +3,7 @@ package io.swarm4j.junit;
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
 import io.swarm4j.time.AdjustableTime;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.util.List;
 import java.util.Map;
@@ -13,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** One invocation of a {@link SwarmTest} method with its own real swarm in this JVM. */
-final class RealRun extends SwarmRun<RealSwarm> {
+final class RealRun extends SwarmRun<RealSwarm> implements InvocationInterceptor {
   static final List<Class<?>> TYPES = List.of(Swarm.class, Faults.class, AdjustableTime.class);
 
   private @Nullable SystemProperties properties;
@@ -51,6 +54,27 @@ final class RealRun extends SwarmRun<RealSwarm> {
     return started;
   }
 
+  @Override
+  public <T> T interceptTestClassConstructor(
+      Invocation<T> invocation,
+      ReflectiveInvocationContext<Constructor<T>> call,
+      ExtensionContext context)
+      throws Throwable {
+    T instance = invocation.proceed();
+    if (test().properties().length > 0 && properties == null && OtherExtensions.HAS_SPRING) {
+      SpringBeans.loadWithoutProperties(context, test());
+    }
+    return instance;
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    RealSwarm running = swarm(context);
+    if (OtherExtensions.HAS_SPRING) {
+      SpringBeans.check(context, test(), running.properties());
+    }
+  }
+
   private static Stream<Executable> aroundEachTest(Class<?> type) {
     return Stream.concat(
         Stream.of(type.getDeclaredConstructors()),
@@ -81,7 +105,9 @@ final class RealRun extends SwarmRun<RealSwarm> {
 
   @Override
   void finish(RealSwarm running, ExtensionContext context) {
-    context.getExecutionException().ifPresent(failure -> running.attachReport(failure, context));
+    context
+        .getExecutionException()
+        .ifPresent(failure -> running.attachReport(failure, context, fault -> true));
   }
 
   /**
@@ -96,6 +122,6 @@ final class RealRun extends SwarmRun<RealSwarm> {
     }
     finish(running, context);
     // Ends all injected faults. This call throws if a task was able to bypass a fault.
-    running.heal();
+    running.heal(fault -> true);
   }
 }

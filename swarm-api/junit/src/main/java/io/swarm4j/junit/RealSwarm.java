@@ -5,7 +5,9 @@ import io.swarm4j.Swarm;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.ProgramImages;
+import io.swarm4j.internal.TrackedFaults;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.store.View;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,11 +39,12 @@ import org.opentest4j.TestAbortedException;
  */
 final class RealSwarm implements AutoCloseable {
   private static final String REPORTS = "swarm4j.reports";
+  private static final String PROXY = "${@proxy}";
   private static final Pattern INVOCATION = Pattern.compile(":#(\\d+)]$");
 
   private final Swarm swarm;
   private final @Nullable StackFile stack;
-  private final @Nullable Faults faults;
+  private final @Nullable TrackedFaults faults;
   private final TaskLogs logs;
   private final FixedPorts ports;
   private final Map<String, String> properties;
@@ -62,9 +66,9 @@ final class RealSwarm implements AutoCloseable {
    * the swarm instead of examining the test's declaration, because a {@link SwarmSetup} can also
    * enable fault injection.
    */
-  private static @Nullable Faults faultsOf(Swarm swarm) {
+  private static @Nullable TrackedFaults faultsOf(Swarm swarm) {
     try {
-      return swarm.faults();
+      return (TrackedFaults) swarm.faults();
     } catch (SwarmException switchedOff) {
       return null;
     }
@@ -110,6 +114,7 @@ final class RealSwarm implements AutoCloseable {
             .workers(test.workers())
             .faults(
                 test.shared()
+                    || Stream.of(test.properties()).anyMatch(entry -> entry.contains(PROXY))
                     || users.anyMatch(
                         user -> List.of(user.getParameterTypes()).contains(Faults.class)));
     SwarmSetup setup = SwarmRun.setup(test);
@@ -136,6 +141,7 @@ final class RealSwarm implements AutoCloseable {
           new RealSwarm(builder.start(), stack.orElse(null), new FixedPorts(context), properties);
     }
     try {
+      started.properties.replaceAll((name, value) -> started.withProxyPort(value));
       if (onLocalhost) {
         // Locks the stack's published ports. A test normally waits for ports that are locked,
         // unless an enclosing context holds them. A swarm that tests share keeps its ports until
@@ -151,10 +157,16 @@ final class RealSwarm implements AutoCloseable {
       return started;
     } catch (RuntimeException failure) {
       try (started) {
-        started.attachReport(failure, context);
+        started.attachReport(failure, context, fault -> true);
       }
       throw failure;
     }
+  }
+
+  private String withProxyPort(String value) {
+    return value.contains(PROXY)
+        ? value.replace(PROXY, "" + swarm.faults().proxy().getPort())
+        : value;
   }
 
   /** Checks whether a test asks for a real swarm instead of a simulated one. */
@@ -222,9 +234,46 @@ final class RealSwarm implements AutoCloseable {
     testStart = swarm.time().now();
   }
 
-  void heal() {
+  void heal(Predicate<Faults.Active> selected) {
     if (faults != null) {
-      faults.heal();
+      faults.heal(selected);
+    }
+  }
+
+  List<Faults.Active> activeFaults() {
+    return faults == null ? List.of() : faults.active();
+  }
+
+  /** Returns a number that grows whenever a fault begins or ends. */
+  int faultEvents() {
+    return faults == null ? 0 : faults.timeline().size();
+  }
+
+  Map<String, String> properties() {
+    return properties;
+  }
+
+  /** Returns the names of the stack's services that have all their tasks ready. */
+  List<String> completeServices() {
+    return stack == null
+        ? List.of()
+        : stack.stack().services().stream()
+            .map(ServiceSpec::name)
+            .filter(name -> exists(name) && swarm.services().health(name).isComplete())
+            .toList();
+  }
+
+  private boolean exists(String service) {
+    Service found = swarm.knownView().serviceNamed(service);
+    return found != null && !found.isRemoved();
+  }
+
+  /** Waits until some services of the stack have converged again. */
+  void awaitRecovery(List<String> services) {
+    for (String service : services) {
+      if (stack != null && exists(service) && !swarm.services().health(service).isComplete()) {
+        swarm.services().awaitConverged(service, stack.limit());
+      }
     }
   }
 
@@ -237,9 +286,11 @@ final class RealSwarm implements AutoCloseable {
 
   /**
    * Attaches a report of what happened in the swarm to a test failure, unless the failure already
-   * has one. This method also ends all faults, and it never throws.
+   * has one. This method never throws.
+   *
+   * @param own selects the faults of the failed test, which this method ends
    */
-  void attachReport(Throwable failure, ExtensionContext context) {
+  void attachReport(Throwable failure, ExtensionContext context, Predicate<Faults.Active> own) {
     if (failure instanceof TestAbortedException
         || Stream.of(failure.getSuppressed()).anyMatch(Explanation.class::isInstance)) {
       return;
@@ -249,7 +300,7 @@ final class RealSwarm implements AutoCloseable {
       FailureReport report =
           new FailureReport(
               swarm, testStart, faults == null ? List.of() : faults.timeline(), warnings());
-      List<List<LogEntry>> lines = readLogs(failure);
+      List<List<LogEntry>> lines = readLogs(failure, own);
       text = report.summary(lines) + "\n  " + write(report, failure, lines, context);
     } catch (RuntimeException unavailable) {
       text = "no failure report could be collected from the swarm: " + unavailable;
@@ -270,12 +321,12 @@ final class RealSwarm implements AutoCloseable {
   }
 
   /**
-   * Ends all faults and then reads the logs of the tasks. The faults must end first, because the
-   * logs of an unreachable node cannot be read.
+   * Ends the test's faults and then reads the logs of the tasks. The faults must end first, because
+   * the logs of an unreachable node cannot be read.
    */
-  private List<List<LogEntry>> readLogs(Throwable failure) {
+  private List<List<LogEntry>> readLogs(Throwable failure, Predicate<Faults.Active> own) {
     try {
-      heal();
+      heal(own);
     } catch (SwarmException alsoFailed) {
       failure.addSuppressed(alsoFailed);
     }

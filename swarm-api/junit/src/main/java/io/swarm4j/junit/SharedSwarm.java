@@ -1,30 +1,44 @@
 package io.swarm4j.junit;
 
 import io.swarm4j.Faults;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.AdjustableTime;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Modifier;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The real swarm that all tests of one class share, or of all classes with an equal {@link
- * SwarmTest#shared} annotation. A semaphore makes the tests use the swarm one after another. This
- * class is thread-safe.
+ * SwarmTest#shared} annotation. Tests and lifecycle methods use the swarm in the turns of {@link
+ * FaultScopes}, and each turn begins when the stack has recovered. This class is thread-safe.
  */
 @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource
 final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.CloseableResource {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final RealSwarm swarm;
-  private final Semaphore turn = new Semaphore(1);
-  private volatile String currentTest = "";
-  private volatile boolean used;
+  private final FaultScopes scopes;
+
+  // The following fields are accessed only during a turn.
+  private boolean used;
+  private boolean testHasRun;
+  private int handledFaultEvents;
+
+  /**
+   * The services that were complete under each list of faults, and so can recover despite those
+   * faults.
+   */
+  private final Map<List<Faults.Active>, List<String>> recoverableUnder = new HashMap<>();
 
   SharedSwarm(SwarmTest test, ExtensionContext context) {
     if (!RealSwarm.isWanted(test)) {
@@ -34,6 +48,7 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
               + " needs kind = IN_JVM; a simulated swarm belongs to one method and seed");
     }
     this.swarm = RealSwarm.start(test, context, members(context.getRequiredTestClass()));
+    this.scopes = new FaultScopes(swarm::activeFaults);
   }
 
   /**
@@ -67,34 +82,136 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
     return type == Faults.class ? swarm.swarm().faults() : swarm.swarm();
   }
 
-  void beforeEach(ExtensionContext test) throws InterruptedException {
-    turn.acquire();
-    currentTest = test.getUniqueId();
-    swarm.testBegins();
-    if (used) {
-      swarm.awaitRecovery();
-      swarm.testBegins();
-    }
-    used = true;
-  }
-
-  void explainFailure(ExtensionContext context) {
-    context.getExecutionException().ifPresent(failure -> swarm.attachReport(failure, context));
+  Map<String, String> properties() {
+    return swarm.properties();
   }
 
   /**
-   * Reports a failure of the test, ends the faults that the test has left active, and lets the next
-   * test use the swarm.
+   * Runs a constructor or a lifecycle method of a class in a turn of its own.
+   *
+   * @param forNextTest whether the code is a constructor whose instance serves only one test
    */
+  <T> T inTurn(ExtensionContext type, boolean forNextTest, InvocationInterceptor.Invocation<T> code)
+      throws Throwable {
+    scopes.enter(type.getUniqueId(), forNextTest);
+    try {
+      recover();
+      return code.proceed();
+    } catch (Throwable failure) {
+      Closeables.undoAfter(failure, this::endFaultsOfConstructors);
+      throw failure;
+    } finally {
+      scopes.leave();
+    }
+  }
+
+  /**
+   * Waits until a class may use the swarm, and assigns it the faults that begin before the next
+   * turn. This serves code that JUnit does not let an extension intercept, such as other
+   * extensions.
+   */
+  void admit(ExtensionContext type) {
+    try {
+      scopes.enter(type.getUniqueId(), false);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException("the wait for the shared swarm was interrupted", stop);
+    }
+    try {
+      recover();
+    } finally {
+      scopes.leave();
+    }
+    scopes.expectFaultsOf(type.getUniqueId());
+    type.getStore(ExtensionContext.Namespace.create(this))
+        .getOrComputeIfAbsent(type.getUniqueId(), id -> new EndOfClass(this, type));
+  }
+
+  /** Ends the faults of a class when JUnit closes the store of that class. */
+  private record EndOfClass(SharedSwarm swarm, ExtensionContext type)
+      implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+    @Override
+    public void close() {
+      swarm.endFaultsOf(type);
+    }
+  }
+
+  void beforeEach(ExtensionContext test) throws InterruptedException {
+    scopes.enter(test.getUniqueId(), false);
+    scopes.adoptFaultsOfConstructors();
+    swarm.testBegins();
+    if (used && swarm.activeFaults().isEmpty()) {
+      swarm.awaitRecovery();
+      testHasRun = false;
+      handledFaultEvents = swarm.faultEvents();
+    }
+    recover();
+    swarm.testBegins();
+    used = true;
+    testHasRun = true;
+  }
+
+  /**
+   * Waits for the services that can recover under the faults in force. A failure is only a warning,
+   * because the code that follows may repair the stack, or may not need it.
+   */
+  private void recover() {
+    List<Faults.Active> faults = swarm.activeFaults();
+    boolean hadFaults = swarm.faultEvents() != handledFaultEvents;
+    try {
+      if (faults.isEmpty() && (hadFaults || testHasRun)) {
+        swarm.awaitRecovery();
+      } else if (hadFaults) {
+        swarm.awaitRecovery(recoverableUnder.getOrDefault(faults, List.of()));
+      }
+      recoverableUnder.keySet().removeIf(former -> !faults.containsAll(former));
+      if (!faults.isEmpty()) {
+        recoverableUnder.put(faults, swarm.completeServices());
+      }
+    } catch (SwarmException broken) {
+      StackFile.print(List.of("the stack has not recovered: " + broken.getMessage()));
+    }
+    handledFaultEvents = swarm.faultEvents();
+    testHasRun = false;
+  }
+
+  void explainFailure(ExtensionContext context) {
+    context
+        .getExecutionException()
+        .ifPresent(
+            failure ->
+                swarm.attachReport(
+                    failure, context, scopes.faultsOf(context.getUniqueId())::contains));
+  }
+
+  /** Reports a failure of the test, ends the faults that the test has begun, and ends its turn. */
   void afterEach(ExtensionContext test) {
-    if (currentTest.equals(test.getUniqueId())) {
+    if (scopes.isTurnOf(test.getUniqueId())) {
       try {
         explainFailure(test);
-        swarm.heal();
+        swarm.heal(scopes.faultsOf(test.getUniqueId())::contains);
       } finally {
-        currentTest = "";
-        turn.release();
+        scopes.leave();
       }
+    }
+  }
+
+  void endFaultsOf(ExtensionContext type) {
+    end(scopes.faultsOf(type.getUniqueId()));
+  }
+
+  /** Ends the faults of a test instance whose test has not run. */
+  void endFaultsOfConstructors() {
+    end(scopes.faultsOfConstructors());
+  }
+
+  private void end(List<Faults.Active> faults) {
+    try {
+      if (!faults.isEmpty()) {
+        swarm.heal(faults::contains);
+      }
+    } finally {
+      scopes.faultsEnded();
     }
   }
 

@@ -15,12 +15,15 @@ import org.springframework.test.context.MergedContextConfiguration;
  * context. Otherwise, a class could get a context that is connected to the services of another
  * swarm.
  *
+ * <p>Each context also gets {@link PropertyReads}. That includes the contexts of other tests,
+ * because a swarm test may receive such a context from the cache.
+ *
  * <p>Only Spring loads this class, through {@code META-INF/spring.factories}.
  */
 final class SpringContexts implements ContextCustomizerFactory {
 
   @Override
-  public @Nullable ContextCustomizer createContextCustomizer(
+  public ContextCustomizer createContextCustomizer(
       Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
     for (Class<?> type = testClass; type != null; type = enclosingInstanceType(type)) {
       SwarmTest test = AnnotationSupport.findAnnotation(type, SwarmTest.class).orElse(null);
@@ -30,22 +33,21 @@ final class SpringContexts implements ContextCustomizerFactory {
         // Gives the test class its own Spring context only if its annotation sets properties.
         // Without properties, the application uses fixed addresses, so a cached context can connect
         // to the new swarm.
-        return test.properties().length == 0 ? null : new OfSwarm(type);
+        return new OfSwarm(test.properties().length == 0 ? null : type);
       }
     }
-    return null;
+    return new OfSwarm(null);
   }
 
   private static @Nullable Class<?> enclosingInstanceType(Class<?> type) {
     return Modifier.isStatic(type.getModifiers()) ? null : type.getEnclosingClass();
   }
 
-  private record OfSwarm(Object swarm) implements ContextCustomizer {
+  private record OfSwarm(@Nullable Object swarm) implements ContextCustomizer {
     @Override
     public void customizeContext(
         ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-      // There is nothing to customize, because the addresses of the services are already in the
-      // system properties.
+      PropertyReads.install(context);
     }
   }
 }

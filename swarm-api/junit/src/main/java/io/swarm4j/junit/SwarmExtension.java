@@ -1,8 +1,11 @@
 package io.swarm4j.junit;
 
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
@@ -13,10 +16,13 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
+import org.junit.jupiter.api.extension.TestInstancePreDestroyCallback;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.platform.commons.support.AnnotationSupport;
@@ -31,6 +37,8 @@ public final class SwarmExtension
     implements TestTemplateInvocationContextProvider,
         ExecutionCondition,
         TestInstancePreConstructCallback,
+        TestInstancePreDestroyCallback,
+        InvocationInterceptor,
         BeforeAllCallback,
         BeforeEachCallback,
         ParameterResolver,
@@ -38,6 +46,7 @@ public final class SwarmExtension
         AfterEachCallback,
         AfterAllCallback {
   private static final String SEED = "swarm4j.seed";
+  private static final String PARALLEL = "junit.jupiter.execution.parallel.enabled";
   private static final Namespace NAMESPACE = Namespace.create(SwarmExtension.class);
 
   @Override
@@ -138,7 +147,95 @@ public final class SwarmExtension
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    var unused = shared(context);
+    shared(context).ifPresent(swarm -> swarm.admit(context));
+  }
+
+  /**
+   * Runs a {@code BeforeAll} method when the stack has recovered and no other class has a fault in
+   * force.
+   *
+   * @since 0.8.0
+   */
+  @Override
+  public void interceptBeforeAllMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> call,
+      ExtensionContext context)
+      throws Throwable {
+    inTurn(context, false, invocation);
+  }
+
+  /**
+   * Runs an {@code AfterAll} method when the stack has recovered and no other class has a fault in
+   * force.
+   *
+   * @since 0.8.0
+   */
+  @Override
+  public void interceptAfterAllMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> call,
+      ExtensionContext context)
+      throws Throwable {
+    inTurn(context, false, invocation);
+  }
+
+  /**
+   * Creates a test instance when the stack has recovered and no other class has a fault in force.
+   *
+   * @since 0.8.0
+   */
+  @Override
+  public <T> T interceptTestClassConstructor(
+      Invocation<T> invocation,
+      ReflectiveInvocationContext<Constructor<T>> call,
+      ExtensionContext context)
+      throws Throwable {
+    boolean perClass =
+        context.getTestInstanceLifecycle().equals(Optional.of(TestInstance.Lifecycle.PER_CLASS));
+    boolean parallel = context.getConfigurationParameter(PARALLEL, Boolean::valueOf).orElse(false);
+    return inTurn(
+        context,
+        !perClass,
+        () -> {
+          T instance = invocation.proceed();
+          if (parallel && OtherExtensions.HAS_SPRING && started(context).isPresent()) {
+            // Spring would start the application after this turn, during the faults of other
+            // classes.
+            SpringBeans.load(context);
+          }
+          return instance;
+        });
+  }
+
+  private static <T> T inTurn(ExtensionContext context, boolean forNextTest, Invocation<T> code)
+      throws Throwable {
+    Optional<SharedSwarm> swarm = started(context);
+    return swarm.isPresent() ? swarm.get().inTurn(context, forNextTest, code) : code.proceed();
+  }
+
+  /**
+   * Ends the faults that a constructor has begun for a test which was then skipped.
+   *
+   * @since 0.8.0
+   */
+  @Override
+  public void preDestroyTestInstance(ExtensionContext context) {
+    context
+        .getParent()
+        .flatMap(SwarmExtension::started)
+        .ifPresent(SharedSwarm::endFaultsOfConstructors);
+  }
+
+  /** Returns the swarm of the nearest annotated class, unless that swarm has not started. */
+  private static Optional<SharedSwarm> started(ExtensionContext context) {
+    try {
+      return owner(context)
+          .map(owner -> owner.getStore(NAMESPACE).get(owner.getUniqueId(), ClassUse.class))
+          .map(ClassUse::swarm);
+    } catch (RuntimeException alreadyReported) {
+      return Optional.empty();
+    }
   }
 
   /**
@@ -174,6 +271,12 @@ public final class SwarmExtension
     Optional<SharedSwarm> shared = shared(context);
     if (shared.isPresent()) {
       shared.get().beforeEach(context);
+      if (OtherExtensions.HAS_SPRING) {
+        SpringBeans.check(
+            context,
+            owner(context).flatMap(SwarmExtension::annotation).orElseThrow(),
+            shared.get().properties());
+      }
     }
   }
 
@@ -184,7 +287,11 @@ public final class SwarmExtension
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return shared(context).orElseThrow().parameter(parameter.getParameter().getType());
+    SharedSwarm swarm = shared(context).orElseThrow();
+    if (context.getTestMethod().isEmpty()) {
+      swarm.admit(context);
+    }
+    return swarm.parameter(parameter.getParameter().getType());
   }
 
   @Override
@@ -210,6 +317,7 @@ public final class SwarmExtension
     if (own != null) {
       try (own) {
         own.swarm().explainFailure(context);
+        own.swarm().endFaultsOf(context);
       }
     }
   }

@@ -73,7 +73,7 @@ abstract class SwarmRun<T extends AutoCloseable>
     swarm(context);
   }
 
-  private T swarm(ExtensionContext context) {
+  final T swarm(ExtensionContext context) {
     T running = swarm;
     if (running == null) {
       running = start(context);

@@ -48,8 +48,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  *
  * <p>On a class, this annotation requires a real swarm and starts one swarm for all tests of the
  * class. These tests are plain {@code @Test} methods and run one after another. After each test its
- * faults are ended, and the next test begins when the stack has converged again. Any other changes
- * that a test makes remain.
+ * faults are ended, and the next test begins when the stack has converged again. A fault that
+ * begins in a {@code BeforeAll} method lasts until the class ends. Any other changes that a test
+ * makes remain.
  *
  * <p>See {@code docs/testing.md}, {@code docs/faults.md} and {@code docs/simulation.md} in the
  * manual.
@@ -207,7 +208,8 @@ public @interface SwarmTest {
    * annotation is on a class, the properties are set before a test instance is created, and before
    * a framework starts the application, whatever the order of the annotations. If it is on a
    * method, they are set only when the swarm of that method starts, which is normally after the
-   * test instance was created. They are restored after the tests.
+   * test instance was created. Such a test fails if a Spring bean has already read another value.
+   * The properties are restored after the tests.
    *
    * <pre>
    * &#64;SwarmTest(
@@ -218,8 +220,10 @@ public @interface SwarmTest {
    * </pre>
    *
    * <p>{@code ${SERVICE:PORT}} stands for the port of localhost that leads to that port of the
-   * service. If the file does not publish the port, it is published at a free one. A test fails if
-   * a test that runs in parallel has set one of its properties to another value.
+   * service. If the file does not publish the port, it is published at a free one. <code>
+   * ${&#64;proxy}</code> stands for the port of the swarm's {@linkplain io.swarm4j.Faults#proxy
+   * SOCKS5 proxy}, and enables fault injection. A test fails if a test that runs in parallel has
+   * set one of its properties to another value.
    *
    * @return entries of the form {@code name=value}
    * @since 0.5.0

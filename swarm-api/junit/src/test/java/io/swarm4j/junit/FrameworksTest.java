@@ -48,7 +48,7 @@ class FrameworksTest {
   private static final String PROPERTY = "frameworks.url";
   private static final List<String> EVENTS = new CopyOnWriteArrayList<>();
   private static volatile CountDownLatch bothBegan;
-  private static volatile CountDownLatch oneEnded;
+  private static volatile CountDownLatch oneEnded = new CountDownLatch(1);
 
   @BeforeEach
   void reset() {
@@ -274,7 +274,7 @@ class FrameworksTest {
         .hasMessageContaining("run the image as a container");
   }
 
-  private static List<Throwable> run(boolean parallel, Class<?>... tests) {
+  static List<Throwable> run(boolean parallel, Class<?>... tests) {
     List<Throwable> failures = new CopyOnWriteArrayList<>();
     String prefix = "junit.jupiter.execution.parallel.";
     // The build's listeners would report the class that is disabled on purpose as a skipped test.
