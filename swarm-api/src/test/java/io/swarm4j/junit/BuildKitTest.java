@@ -11,6 +11,7 @@ import io.swarm4j.testing.Surroundings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds Dockerfiles that the engine's classic builder refuses. */
+/** Builds Dockerfiles that the engine's classic builder refuses or misreads. */
 @Tag("integration")
 @Timeout(300)
 class BuildKitTest {
@@ -39,8 +40,14 @@ class BuildKitTest {
             folder.resolve("compose.yml"),
             "services: {app: {image: localhost/built, pull_policy: build, build: "
                 + section
-                + "}}");
-    Stack stack = ComposeFile.read(file, ComposeOptions.builder("shop").containers(true).build());
+                + "}}\nsecrets: {token: {environment: TOKEN}, own: {file: compose.yml}}");
+    Stack stack =
+        ComposeFile.read(
+            file,
+            ComposeOptions.builder("shop")
+                .containers(true)
+                .environment(Map.of("TOKEN", "s3cret"))
+                .build());
     Swarm.builder().containers(stack).start().close();
   }
 
@@ -68,7 +75,7 @@ class BuildKitTest {
   }
 
   @Test
-  void aFileWhoseUnusedStageFailsIsBuiltInASecondAttempt() throws IOException {
+  void anUnusedStageIsSkipped() throws IOException {
     build(
         ".",
         """
@@ -87,5 +94,52 @@ class BuildKitTest {
 
     assertThatThrownBy(() -> build("{dockerfile_inline: \"" + inline + "\"}", ""))
         .hasMessageContainingAll("service shop_app", "correct the Dockerfile", " 4242");
+  }
+
+  @Test
+  void aFileWithoutNewSyntaxHasTheMeaningOfBuildKit() throws IOException {
+    build(".", "FROM localhost/buildkit-base\nUSER 1000\nWORKDIR /app\n");
+
+    assertThat(inImage("stat -c %u /app")).isEqualTo("1000");
+  }
+
+  @Test
+  void aBuildGetsItsSecretsAndHereDocuments() throws IOException {
+    build(
+        "{secrets: [token, {source: own, target: other}]}",
+        """
+     FROM localhost/buildkit-base
+     RUN --mount=type=secret,id=token --mount=type=secret,id=other cat <<END > /built
+     $(cat /run/secrets/token) $(head -c 8 /run/secrets/other)
+     END
+     """);
+
+    assertThat(inImage("cat /built")).isEqualTo("s3cret services");
+  }
+
+  @Test
+  void theClassicBuilderTakesOverWhatBuildKitRefuses() throws IOException {
+    build("{network: bridge}", "FROM localhost/buildkit-base\nRUN echo classic > /built\n");
+
+    assertThat(inImage("cat /built")).isEqualTo("classic");
+  }
+
+  @Test
+  void withoutBuildxNoSyntaxIsMisread() throws IOException {
+    SystemProperties classic =
+        SystemProperties.set(Map.of("DOCKER_BUILDKIT", "0"), "classic", "classic");
+    try {
+      assertThatThrownBy(
+              () -> build(".", "FROM localhost/buildkit-base\nRUN cat <<END > /built\ntext\nEND\n"))
+          .hasMessageContainingAll(
+              "needs BuildKit for the here-document <<END", "install a buildx");
+
+      build(
+          ".",
+          "FROM localhost/buildkit-base\nARG TARGETOS\nRUN echo ${TARGETOS:-unset} > /built\n");
+      assertThat(inImage("cat /built")).isEqualTo("linux");
+    } finally {
+      classic.restore();
+    }
   }
 }

@@ -13,6 +13,8 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
@@ -142,6 +144,43 @@ class ContainerStartTest {
       swarm.stacks().awaitConverged(stack, LIMIT);
 
       assertThat(shell(swarm, task, "cat /hooks")).isEqualTo("hook");
+    }
+  }
+
+  @Test
+  void volumesFromSharesTheAnonymousVolumesOfAFileAndOfAnImage() {
+    String file =
+        """
+     services:
+       data:
+         build: {context: "${EMPTY}", dockerfile_inline: "FROM ${BASE}\\nVOLUME /declared"}
+         volumes: [/shared]
+         command: sh -c 'echo one > /shared/file; echo two > /declared/file'
+       app: {<<: *idle, volumes_from: [data], depends_on: {data: {condition: service_completed_successfully}}}
+       reader: {<<: *idle, volumes_from: ["app:ro"]}
+     """;
+    try (Swarm swarm = deploy("shop", file)) {
+      swarm.stacks().awaitConverged("shop", LIMIT);
+
+      assertThat(shell(swarm, "shop_app.1", "echo three >> /declared/file")).isEmpty();
+      assertThat(
+              shell(swarm, "shop_reader.1", "cat /shared/file /declared/file; touch /shared/new"))
+          .startsWith("one\ntwo\nthree")
+          .contains("Read-only");
+    }
+  }
+
+  @Test
+  void aBindMountThatTheEngineCannotSeeIsNamedWithoutTheJunitExtension() throws IOException {
+    Path source = Files.writeString(folder.resolve("init.sql"), "");
+    ENGINE.hideFromEngine(folder);
+    try (Swarm swarm =
+        deploy("shop", "services: {db: {<<: *idle, volumes: ['" + source + ":/init']}}")) {
+      assertThatThrownBy(() -> swarm.stacks().awaitConverged("shop", LIMIT))
+          .hasMessageContaining("cannot see " + source)
+          .hasMessageNotContaining("(hidden");
+    } finally {
+      ENGINE.showToEngine(folder);
     }
   }
 }

@@ -21,6 +21,7 @@ import java.net.ConnectException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
@@ -68,6 +69,9 @@ class FaultPathsTest {
   @Timeout(600)
   void faultsCoverEveryPathOfATestOnTheHostOfItsEngine(@TempDir Path folder) throws Exception {
     Path output = folder.resolve("output");
+    // Docker Desktop translates the address of host.docker.internal in the same way.
+    String translation = " PREROUTING -d 192.0.2.254 -j DNAT --to " + ENGINE.host().address();
+    ENGINE.host().shell("iptables -t nat -I" + translation);
     Process tests =
         new ProcessBuilder(
                 "nsenter",
@@ -93,6 +97,7 @@ class FaultPathsTest {
           .contains("warning: partition between @application and paths_jammed cannot intercept");
     } finally {
       tests.destroyForcibly().waitFor();
+      ENGINE.host().shell("iptables -t nat -D" + translation);
     }
   }
 
@@ -101,7 +106,9 @@ class FaultPathsTest {
     TEST_TO_PUBLISHED_PORT(APPLICATION, "echo"),
     TEST_TO_ADDRESS_OF_CONTAINER(APPLICATION, "echo"),
     TEST_TO_ADDRESS_ON_INTERNAL_NETWORK(APPLICATION, "echo"),
+    TEST_THROUGH_PROXY(APPLICATION, "echo"),
     TEST_TO_PROGRAM(APPLICATION, "app"),
+    CONTAINER_TO_TRANSLATED_HOST("client", APPLICATION),
     CONTAINER_TO_GATEWAY("client", APPLICATION),
     CONTAINER_TO_ADDRESS_OF_HOST("client", APPLICATION),
     CONTAINER_TO_CONTAINER("client", "echo"),
@@ -211,6 +218,12 @@ class FaultPathsTest {
       return socket;
     }
 
+    private Socket throughProxy(String host, Duration limit) throws IOException {
+      Socket socket = new Socket(new Proxy(Proxy.Type.SOCKS, faults.proxy()));
+      socket.connect(InetSocketAddress.createUnresolved(host, ECHO), (int) limit.toMillis());
+      return socket;
+    }
+
     /** Makes a task connect, and returns a connection that is joined to that of the task. */
     private Socket call(String service, String host, int port, Duration limit) throws IOException {
       Socket socket = to(service + ".1", CALL);
@@ -230,6 +243,9 @@ class FaultPathsTest {
         case TEST_TO_PUBLISHED_PORT, TEST_TO_PROGRAM -> to(route.server, ECHO);
         case TEST_TO_ADDRESS_OF_CONTAINER -> to(addressesOfEcho.get(0), ECHO, limit);
         case TEST_TO_ADDRESS_ON_INTERNAL_NETWORK -> to(addressesOfEcho.get(1), ECHO, limit);
+        case TEST_THROUGH_PROXY -> throughProxy("echo", limit);
+        case CONTAINER_TO_TRANSLATED_HOST ->
+            call("client", "host.docker.internal", ownServer.getLocalPort(), limit);
         case CONTAINER_TO_GATEWAY -> call("client", gateway, own, limit);
         case CONTAINER_TO_ADDRESS_OF_HOST ->
             call("client", System.getProperty("host.address"), own, limit);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Runs the runtime contract tests against a real Docker Engine. */
 @Tag("integration")
-class DockerRuntimeContractTest extends RuntimeContract {
+public class DockerRuntimeContractTest extends RuntimeContract {
   private static final AtomicInteger COUNT = new AtomicInteger();
 
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
@@ -37,7 +37,7 @@ class DockerRuntimeContractTest extends RuntimeContract {
     return ContainerSpec.of("swarm4j/base").withCommand(command(program)).withArgs(List.of(args));
   }
 
-  private static List<String> command(TestProgram program) {
+  public static List<String> command(TestProgram program) {
     return switch (program) {
       case SERVER -> List.of("sh", "-c", "PORT=$1 exec app probed", "sh");
       case CONFIG -> List.of("sh", "-c", "cat \"/$1\"", "sh");

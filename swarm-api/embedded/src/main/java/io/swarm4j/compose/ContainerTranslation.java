@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * that is read with {@link ComposeOptions#containers}. Examples are {@code build}, {@code
  * network_mode} and the subnets of networks. A service with {@code x-program} is left unchanged.
  */
-record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
+record ContainerTranslation(
+    Map<String, Yaml> services, Map<String, Yaml> secrets, ReadContext reading) {
   /** Matches a build context that is neither a URL nor an absolute path. */
   static final String RELATIVE_CONTEXT = "(?!.*://|git@)[^/~].*";
 
@@ -49,6 +50,7 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
               "network",
               "args",
               "labels",
+              "secrets",
               "no_cache",
               "pull")
           .unsupported(
@@ -60,7 +62,6 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
               "isolation",
               "platforms",
               "privileged",
-              "secrets",
               "shm_size",
               "ssh",
               "tags",
@@ -115,7 +116,7 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
     return withLabels(fixedAddresses(name, rest, settings), settings, "deploy", "labels");
   }
 
-  private static boolean isProgram(@Nullable Yaml service) {
+  static boolean isProgram(@Nullable Yaml service) {
     return Tree.get(service, ProgramReader.KEY) != null;
   }
 
@@ -230,6 +231,43 @@ record ContainerTranslation(Map<String, Yaml> services, ReadContext reading) {
     }
     fields.textMap("labels").forEach((name, value) -> settings.put("build.labels." + name, value));
     variables(fields, "args", "build.", settings);
+    fields.list("secrets").forEach(item -> buildSecret(item, settings));
+    if (fields.has("dockerfile") && fields.has("dockerfile_inline")) {
+      // This is a warning in strict mode too, because released programs run with such files.
+      fields
+          .at("dockerfile")
+          .warn(
+              "the key is ignored, because the build also has dockerfile_inline, and Compose refuses that; remove one of the two keys");
+    }
+  }
+
+  /**
+   * Adds the name of a build's secret. The content stays out of the labels, which are not secret.
+   */
+  private void buildSecret(Value item, Map<String, @Nullable Object> settings) {
+    ComposeFields fields = item.isMapping() ? ComposeFields.of(item, GrantReader.LONG) : null;
+    String source =
+        fields == null ? item.text() : fields.required("source", "write the name of a secret");
+    if (source == null) {
+      return;
+    }
+    Yaml secret = secrets.get(source);
+    if (secret == null
+        || (Tree.get(secret, "file") == null && Tree.get(secret, "environment") == null)
+        || ServiceSelection.lacksContent(secret, reading)) {
+      item.drop(
+          Code.UNKNOWN_REFERENCE,
+          source,
+          "the secret '"
+              + Value.shorten(source)
+              + "' has no content; define it under the top-level key secrets, with a file that exists or a variable that is set");
+      return;
+    }
+    String target = fields == null ? null : fields.text("target");
+    String name = reading.interpolateQuietly(secret, "name");
+    settings.put(
+        "build.secrets." + (target == null ? source : target),
+        name.isEmpty() ? reading.options().stackName() + "_" + source : name);
   }
 
   private Yaml fixedAddresses(String name, Yaml service, Map<String, @Nullable Object> settings) {

@@ -49,6 +49,7 @@ final class ProjectTranslation {
   private final ReadContext reading;
   private final Map<String, Yaml> services;
   private final Set<String> profiles;
+  private final ContainerTranslation containers;
 
   /** For each service, the aliases that the {@code links} of other services give it. */
   private final Map<String, List<Yaml>> linkNames = new HashMap<>();
@@ -56,6 +57,8 @@ final class ProjectTranslation {
   private ProjectTranslation(Yaml root, ReadContext reading) {
     this.reading = reading;
     this.services = Tree.entries(Tree.get(root, "services"));
+    this.containers =
+        new ContainerTranslation(services, Tree.entries(Tree.get(root, "secrets")), reading);
     this.profiles = new TreeSet<>(requestedProfiles(reading));
     for (String selected : reading.options().services()) {
       profiles.addAll(profilesOf(services.get(selected)));
@@ -78,9 +81,7 @@ final class ProjectTranslation {
     root = Tree.withEach(root, "services", project::service);
     root = ServiceSelection.withoutUnused(project.withoutDots(root, "services"), reading);
     if (reading.options().containers()) {
-      root =
-          Tree.withEach(
-              root, "networks", new ContainerTranslation(project.services, reading)::network);
+      root = Tree.withEach(root, "networks", project.containers::network);
     }
     return Tree.withEach(
         root,
@@ -149,10 +150,7 @@ final class ProjectTranslation {
     if (!isEnabled(written)) {
       return null;
     }
-    Yaml service =
-        reading.options().containers()
-            ? new ContainerTranslation(services, reading).service(name, written)
-            : written;
+    Yaml service = reading.options().containers() ? containers.service(name, written) : written;
     service = new SharedNamespaces(services, reading).translate(name, service);
     for (String key : List.of("command", "entrypoint")) {
       if (Tree.get(service, key) instanceof Yaml.Scalar value && value.isNull()) {

@@ -124,7 +124,7 @@ final class ServiceSelection {
     return result;
   }
 
-  private static boolean lacksContent(Yaml payload, ReadContext reading) {
+  static boolean lacksContent(Yaml payload, ReadContext reading) {
     String variable = reading.interpolateQuietly(payload, "environment");
     String file = reading.interpolateQuietly(payload, "file");
     try {

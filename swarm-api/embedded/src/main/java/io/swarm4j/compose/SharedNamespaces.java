@@ -1,5 +1,6 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.internal.EngineLabels;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.internal.ComposeProject;
 import java.util.ArrayList;
@@ -93,6 +94,9 @@ record SharedNamespaces(Map<String, Yaml> services, ReadContext reading) {
   private Yaml volumes(String name, Yaml service) {
     Yaml result = Tree.without(service, VOLUMES_FROM);
     Map<String, Yaml> byTarget = new LinkedHashMap<>();
+    // The runtime shares anonymous volumes between containers, because only it knows those of the
+    // images.
+    List<String> containers = new ArrayList<>();
     for (Yaml item : Tree.items(Tree.get(service, VOLUMES_FROM))) {
       Value at = new Value(reading, item, "services." + name + "." + VOLUMES_FROM);
       String[] parts = reading.interpolateQuietly(item).split(":", 2);
@@ -101,18 +105,32 @@ record SharedNamespaces(Map<String, Yaml> services, ReadContext reading) {
         continue;
       }
       result = dependingOn(result, parts[0], item.mark());
+      boolean readOnly = parts.length > 1 && parts[1].equals("ro");
+      boolean onEngine = isContainer(service) && isContainer(services.get(parts[0]));
+      if (onEngine) {
+        String owner = reading.options().stackName() + "_" + ComposeProject.serviceName(parts[0]);
+        containers.add(readOnly ? owner + ":ro" : owner);
+      }
       for (Yaml mount : Tree.items(Tree.get(services.get(parts[0]), "volumes"))) {
         List<String> source = sourceAndTarget(mount);
-        if (source.get(0).isEmpty()) {
+        if (!source.get(0).isEmpty()) {
+          byTarget.put(source.get(1), readOnly ? readOnly(mount, source) : mount);
+        } else if (!onEngine) {
           at.drop(
               Code.UNSUPPORTED,
               source.get(1),
               "the anonymous volume at " + source.get(1) + " cannot be shared; give it a name");
-        } else {
-          boolean readOnly = parts.length > 1 && parts[1].equals("ro");
-          byTarget.put(source.get(1), readOnly ? readOnly(mount, source) : mount);
         }
       }
+    }
+    if (!containers.isEmpty()) {
+      result =
+          Tree.withLabel(
+              result,
+              EngineLabels.PREFIX + VOLUMES_FROM,
+              String.join(",", containers),
+              "deploy",
+              "labels");
     }
     if (byTarget.isEmpty()) {
       return result;
@@ -121,6 +139,10 @@ record SharedNamespaces(Map<String, Yaml> services, ReadContext reading) {
     mounts.forEach(own -> byTarget.remove(sourceAndTarget(own).get(1)));
     mounts.addAll(byTarget.values());
     return Tree.with(result, Tree.sequence(service.mark(), mounts), "volumes");
+  }
+
+  private boolean isContainer(@Nullable Yaml service) {
+    return reading.options().containers() && !ContainerTranslation.isProgram(service);
   }
 
   private List<String> sourceAndTarget(Yaml mount) {

@@ -1,7 +1,7 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.RuntimeFactory;
-import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.compose.Stack;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
@@ -24,11 +24,11 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
     Optional<String> obstacle();
 
     /**
-     * Returns the factory for one swarm. No resources are opened until {@link #begin}.
+     * Returns the factory for one swarm. No resources are opened until {@link #connect}.
      *
-     * @param services the services whose images {@link #prepareImages} pulls or builds
+     * @param stacks the stacks whose images {@link #prepareImages} pulls or builds
      */
-    ContainerRuntimes runtimes(Time time, List<ServiceSpec> services);
+    ContainerRuntimes runtimes(Time time, List<Stack> stacks);
   }
 
   /**
@@ -54,8 +54,12 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
     }
   }
 
+  /** Begins to connect to the engine in the background, so that the swarm can start meanwhile. */
+  void connect();
+
   /**
-   * Connects to the engine. This method blocks, and must be called before a runtime is created.
+   * Waits for the connection that {@link #connect} has begun. This method must be called before a
+   * runtime is created.
    *
    * @param faults applies network faults between containers, or is null if faults are disabled
    * @throws UnavailableException if no engine answers

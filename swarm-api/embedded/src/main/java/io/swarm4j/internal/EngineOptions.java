@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param clearsEntrypoint whether the file removes the entrypoint of the image
  * @param tmpfs the mount options by path
  * @param ipv4Addresses the fixed addresses by the {@linkplain OfNetwork#key key} of their network
+ * @param volumesFrom the full names of services, each followed by {@code :ro} if its volumes are
+ *     mounted read-only
  */
 public record EngineOptions(
     String platform,
@@ -35,7 +37,8 @@ public record EngineOptions(
     @Nullable Long cpuQuota,
     @Nullable Long cpuPeriod,
     String macAddress,
-    List<Hook> postStart) {
+    List<Hook> postStart,
+    List<String> volumesFrom) {
 
   /** Parses the labels of a service. */
   public static EngineOptions of(Map<String, String> serviceLabels) {
@@ -62,7 +65,10 @@ public record EngineOptions(
         labels.has("cpu_quota") ? Long.valueOf(labels.get("cpu_quota")) : null,
         labels.has("cpu_period") ? Long.valueOf(labels.get("cpu_period")) : null,
         labels.get("mac_address"),
-        Hook.all(labels.under("post_start")));
+        Hook.all(labels.under("post_start")),
+        labels.has("volumes_from")
+            ? List.of(labels.get("volumes_from").split(",", -1))
+            : List.of());
   }
 
   /** A command of {@code post_start}. */
@@ -96,7 +102,11 @@ public record EngineOptions(
     }
   }
 
-  /** The {@code build} section of a service. */
+  /**
+   * The {@code build} section of a service.
+   *
+   * @param secrets the name of the stack's secret for each id that the Dockerfile can mount
+   */
   public record Build(
       String context,
       String dockerfile,
@@ -105,6 +115,7 @@ public record EngineOptions(
       String network,
       Map<String, String> args,
       Map<String, String> labels,
+      Map<String, String> secrets,
       boolean noCache,
       boolean pull) {
     /** Returns a description without the arguments, which can hold secrets. */
@@ -122,6 +133,7 @@ public record EngineOptions(
           build.get("network"),
           build.under("args").values(),
           build.under("labels").values(),
+          build.under("secrets").values(),
           build.has("no_cache"),
           build.has("pull"));
     }

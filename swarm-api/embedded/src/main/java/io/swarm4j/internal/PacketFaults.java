@@ -30,8 +30,12 @@ public interface PacketFaults {
      */
     void divert(Map<Ip, Ip> sourceByPeer, Consumer<byte[]> receiver) throws IOException;
 
-    /** Returns the addresses that the engine's host has on the namespace's networks. */
-    Set<Ip> gateways();
+    /**
+     * Returns the gateways of the namespace's networks, and the addresses of names such as {@code
+     * host.docker.internal}, which the engine may translate to the test's machine. This method
+     * blocks.
+     */
+    Set<Ip> hostAddresses() throws IOException;
 
     /**
      * Diverts the packets from and to the given peers outside the engine, and stops diverting those

@@ -124,4 +124,34 @@ class ContainerTranslationTest {
         .asString()
         .contains("services.db.pull_policy", "write always");
   }
+
+  @Test
+  void theLabelsNameTheSecretsOfABuildWithoutTheirContent() throws IOException {
+    String file =
+        """
+     services: {app: {build: {secrets: [token, {source: named, target: npm}, unset, unknown]}}}
+     secrets: {token: {environment: SET}, named: {environment: SET, name: n}, unset: {environment: UNSET}}
+     """;
+    Stack stack = read(write("compose.yml", file));
+
+    assertThat(settings(stack, 0))
+        .contains(entry("build.secrets.token", "shop_token"), entry("build.secrets.npm", "n"))
+        .doesNotContainValue("a$b");
+    assertThat(stack.warnings())
+        .hasSize(2)
+        .allMatch(warning -> warning.toString().contains("has no content"));
+  }
+
+  @Test
+  void twoDockerfilesCauseAWarning() throws IOException {
+    Path file =
+        write(
+            "compose.yml",
+            "services: {app: {build: {dockerfile: A, dockerfile_inline: FROM scratch}}}");
+
+    assertThat(read(file).warnings())
+        .singleElement()
+        .asString()
+        .contains("build.dockerfile", "remove one of the two keys");
+  }
 }

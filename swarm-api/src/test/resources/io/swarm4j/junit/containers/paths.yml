@@ -13,6 +13,7 @@ services:
   client:
     <<: *peer
     ports: ["7003"]
+    extra_hosts: ["host.docker.internal:192.0.2.254"]
   checked:
     <<: *peer
     ports: ["7000"]

@@ -52,10 +52,12 @@ public final class Redactor {
 
   /**
    * Returns a redactor for the texts that explain a service's status to users. It hides every value
-   * of the spec, except for those that {@link Disclosure} lists as safe to show.
+   * of the spec, except for those that {@link Disclosure} lists as safe to show. The paths of a
+   * test's container stay visible, because its author needs them to correct a mount.
    */
   public static Redactor of(ServiceSpec spec) {
-    return of(spec, Disclosure::shows);
+    boolean ofTest = spec.labels().containsKey(ComposeProject.CONTAINER_LABEL);
+    return of(spec, ofTest ? Disclosure::quotes : Disclosure::shows);
   }
 
   private static Redactor of(ServiceSpec spec, Predicate<RecordComponent> shows) {

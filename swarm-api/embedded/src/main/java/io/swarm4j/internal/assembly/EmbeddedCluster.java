@@ -129,6 +129,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private EmbeddedCluster(SwarmOptions options) {
     this.options = options;
     try {
+      options.containers().ifPresent(containers -> resources.own(containers).connect());
       this.faults =
           options.faults()
               ? resources.own(

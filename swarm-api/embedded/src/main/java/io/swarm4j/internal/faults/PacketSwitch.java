@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * Diverts the packets between those containers that a network fault concerns, and passes each
  * packet to the {@link PacketLine} of its sender and receiver. The packets between a container and
  * the application are diverted in both directions inside the container. The application is
- * recognized by the addresses of this machine and of the engine's host.
+ * recognized by the addresses of this machine, of the engine's host and of {@code
+ * host.docker.internal}.
  *
  * <p>This class is thread-safe. A lock orders the changes of the diversions, which block the
  * caller. The lines are accessed only on the relay loop.
@@ -140,25 +141,26 @@ final class PacketSwitch implements PacketFaults {
     }
   }
 
-  private Set<Ip> addressesOfApplication(End end, Set<Ip> ofMachine) {
+  private Set<Ip> addressesOfApplication(End end, Set<Ip> ofMachine) throws IOException {
     Set<Ip> addresses = new HashSet<>(ofMachine);
-    addresses.addAll(end.namespace().gateways());
+    addresses.addAll(end.namespace().hostAddresses());
     addresses.removeAll(byAddress.keySet());
     return addresses;
   }
 
   private void divertOutside(End end, Set<Ip> ofMachine) {
     Namespace namespace = end.namespace();
-    Set<Ip> wanted = isCutFromApplication(end) ? addressesOfApplication(end, ofMachine) : Set.of();
-    if (!wanted.equals(divertedOutside.getOrDefault(namespace, Set.of()))) {
-      try {
+    try {
+      Set<Ip> wanted =
+          isCutFromApplication(end) ? addressesOfApplication(end, ofMachine) : Set.of();
+      if (!wanted.equals(divertedOutside.getOrDefault(namespace, Set.of()))) {
         namespace.divertOutside(wanted, packet -> loop.execute(() -> forward(namespace, packet)));
         divertedOutside.put(namespace, wanted);
         refusals.remove(namespace);
-      } catch (IOException failure) {
-        // The fault still covers the published ports, which are all that most tests use.
-        refusals.put(namespace, String.valueOf(failure.getMessage()));
       }
+    } catch (IOException failure) {
+      // The fault still covers the published ports, which are all that most tests use.
+      refusals.put(namespace, String.valueOf(failure.getMessage()));
     }
   }
 
@@ -179,8 +181,8 @@ final class PacketSwitch implements PacketFaults {
   synchronized boolean hasDirectConnection(Peer container) {
     for (End end : ends.values()) {
       if (end.peer().equals(container)) {
-        Set<Ip> application = addressesOfApplication(end, addressesOfMachine());
         try {
+          Set<Ip> application = addressesOfApplication(end, addressesOfMachine());
           if (end.namespace().connections().stream()
               .anyMatch(open -> application.contains(Ip.of(open.remote().getAddress())))) {
             return true;

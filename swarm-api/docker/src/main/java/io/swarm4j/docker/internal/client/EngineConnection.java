@@ -19,7 +19,6 @@ import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
-import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
@@ -31,8 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +59,12 @@ public final class EngineConnection implements AutoCloseable {
 
   static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
 
+  /**
+   * Disables the response timeout. The value must be explicit, because a reused TLS connection
+   * would otherwise keep the timeout of its handshake.
+   */
+  private static final Duration NO_LIMIT = Duration.ZERO;
+
   private final EngineAddress address;
   private final VersionNegotiation versions;
   private final DockerHttpClient http;
@@ -80,7 +83,7 @@ public final class EngineConnection implements AutoCloseable {
     this.versions = versions;
     this.http = versions.versioned(plain);
     this.calls = DockerClientImpl.getInstance(config, http);
-    this.streams = DockerClientImpl.getInstance(config, versions.versioned(http(config, null)));
+    this.streams = DockerClientImpl.getInstance(config, versions.versioned(http(config, NO_LIMIT)));
     this.limit = limit;
     // docker-java cannot cancel a request before its response begins. This long timeout eventually
     // ends a pull request that has been abandoned.
@@ -113,23 +116,7 @@ public final class EngineConnection implements AutoCloseable {
     } catch (UnavailableException tooOld) {
       throw tooOld;
     } catch (RuntimeException failure) {
-      String remedy =
-          Transports.isLocal(address) && OperatingSystems.isWindows()
-              ? "an engine has a Unix socket only on Linux and macOS, so use its tcp:// address on Windows"
-              : "start the engine, or correct its address";
-      if (failure.getCause() instanceof SSLException) {
-        remedy =
-            "check that the engine serves TLS with a certificate for this host, and that it matches the files in "
-                + address.certificates();
-      }
-      throw new UnavailableException(
-          "no Docker Engine answers at "
-              + address
-              + " ("
-              + EngineFailures.text(failure)
-              + "); "
-              + remedy,
-          failure);
+      throw new UnavailableException(ConnectErrors.explain(address, failure), failure);
     }
   }
 
@@ -147,13 +134,13 @@ public final class EngineConnection implements AutoCloseable {
         .build();
   }
 
-  private static DockerHttpClient http(DockerClientConfig config, @Nullable Duration limit) {
-    ZerodepDockerHttpClient.Builder builder =
-        new ZerodepDockerHttpClient.Builder()
-            .dockerHost(config.getDockerHost())
-            .sslConfig(config.getSSLConfig())
-            .connectionTimeout(CONNECT_LIMIT);
-    return (limit == null ? builder : builder.responseTimeout(limit)).build();
+  private static DockerHttpClient http(DockerClientConfig config, Duration limit) {
+    return new ZerodepDockerHttpClient.Builder()
+        .dockerHost(config.getDockerHost())
+        .sslConfig(config.getSSLConfig())
+        .connectionTimeout(CONNECT_LIMIT)
+        .responseTimeout(limit)
+        .build();
   }
 
   /**

@@ -63,13 +63,13 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
       return currentContext().orElseGet(this::firstSocket);
     }
     String verify = setting("DOCKER_TLS_VERIFY", user.getProperty("docker.tls.verify", ""));
-    String folder =
-        setting("DOCKER_CERT_PATH", user.getProperty("docker.cert.path", cliFolder().toString()));
+    String folder = setting("DOCKER_CERT_PATH", user.getProperty("docker.cert.path", ""));
+    Path certificates = folder.isEmpty() ? cliFolder() : Path.of(folder);
     boolean wantsTls =
         !verify.matches("|0|false")
             || !setting("DOCKER_TLS", "").matches("|0|false")
             || isHttps(host);
-    return address(host, wantsTls ? Path.of(folder) : null);
+    return address(host, wantsTls ? certificates : null);
   }
 
   /**
@@ -145,7 +145,8 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
   }
 
   private Path cliFolder() {
-    return Path.of(setting("DOCKER_CONFIG", home().resolve(".docker").toString()));
+    String named = setting("DOCKER_CONFIG", "");
+    return named.isEmpty() ? home().resolve(".docker") : Path.of(named);
   }
 
   private Properties testcontainersSettings() {

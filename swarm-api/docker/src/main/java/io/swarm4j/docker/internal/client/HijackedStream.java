@@ -1,13 +1,19 @@
 package io.swarm4j.docker.internal.client;
 
+import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.ExecStreams;
-import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.model.internal.Durations;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,11 +41,42 @@ public final class HijackedStream implements AutoCloseable {
    * Sends a POST request and blocks until the engine has accepted the upgrade.
    *
    * @param path the request path, including the API version
+   * @param work runs the request, because a Unix socket and a named pipe have no read timeout
    * @throws Refused if the engine answers with an error status
+   * @throws SocketTimeoutException if the engine does not answer within its response timeout
    */
-  public static HijackedStream open(EngineAddress engine, String path, String json)
+  public static HijackedStream open(
+      EngineConnection engine, BlockingWork work, String path, String json) throws IOException {
+    RawConnection connection = RawConnection.open(engine.address());
+    Duration limit = engine.answerLimit();
+    Optional<HijackedStream> upgraded = Optional.empty();
+    try {
+      upgraded =
+          work.callWithin(
+                  limit,
+                  () -> Optional.of(upgrade(connection, path, json)),
+                  Optional::<HijackedStream>empty)
+              .get();
+      return upgraded.orElseThrow(
+          () ->
+              new SocketTimeoutException(
+                  "the container engine has not opened the stream within "
+                      + Durations.exact(limit)));
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the wait for the container engine was interrupted");
+    } finally {
+      if (upgraded.isEmpty()) {
+        connection.close();
+      }
+    }
+  }
+
+  /** Sends the request on a connection, and closes the connection if the upgrade fails. */
+  static HijackedStream upgrade(RawConnection connection, String path, String json)
       throws IOException {
-    RawConnection connection = RawConnection.open(engine);
     try {
       byte[] body = json.getBytes(StandardCharsets.UTF_8);
       String head =

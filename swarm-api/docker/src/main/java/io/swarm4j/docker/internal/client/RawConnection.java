@@ -50,24 +50,33 @@ interface RawConnection extends AutoCloseable {
       pipe.connect(null);
       return new OverSocket(pipe);
     }
-    return new OverSocket(socket(address));
+    // The socket is based on a channel, so that an interrupt ends a blocked read.
+    return new OverSocket(connect(SocketChannel.open().socket(), address));
   }
 
-  private static Socket socket(EngineAddress address) throws IOException {
-    SSLContext tls = address.tls();
-    Socket socket = tls == null ? new Socket() : tls.getSocketFactory().createSocket();
+  /**
+   * Connects a socket, and adds TLS if the address asks for it. The socket is closed after a
+   * failure.
+   */
+  static Socket connect(Socket socket, EngineAddress address) throws IOException {
     int limit = (int) EngineConnection.CONNECT_LIMIT.toMillis();
     try {
+      SSLContext tls = address.tls();
       socket.setTcpNoDelay(true);
       socket.connect(
           new InetSocketAddress(address.uri().getHost(), address.uri().getPort()), limit);
-      if (socket instanceof SSLSocket secure) {
+      if (tls != null) {
+        SSLSocket secure =
+            (SSLSocket)
+                tls.getSocketFactory()
+                    .createSocket(socket, address.uri().getHost(), address.uri().getPort(), true);
         SSLParameters parameters = secure.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         secure.setSSLParameters(parameters);
         secure.setSoTimeout(limit);
         secure.startHandshake();
         secure.setSoTimeout(0);
+        return secure;
       }
       return socket;
     } catch (IOException | RuntimeException failure) {

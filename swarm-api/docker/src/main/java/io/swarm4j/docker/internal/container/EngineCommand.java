@@ -104,7 +104,8 @@ final class EngineCommand implements Interaction {
     StartErrors out = new StartErrors(streams.stdout(), streams.stderr());
     try (HijackedStream hijacked =
         HijackedStream.open(
-            engine.address(),
+            engine,
+            work,
             "/" + engine.version() + "/exec/" + created + "/start",
             "{\"Detach\":false,\"Tty\":" + spec.tty() + "}")) {
       if (spec.size() != null) {
@@ -169,14 +170,22 @@ final class EngineCommand implements Interaction {
    * Polls the engine until it reports the command's exit code, because the output may end before
    * the engine has recorded the exit. Returns 126 if there is still no exit code after about five
    * seconds.
+   *
+   * @throws IOException if the command is still running then, because only its connection has ended
    */
-  private int exitCode(String ended) throws InterruptedException {
+  private int exitCode(String ended) throws IOException, InterruptedException {
+    boolean runs = false;
     for (int look = 0; look < SETTLE_POLLS; look++) {
       InspectExecResponse state = engine.calls().inspectExecCmd(ended).exec();
-      if (!Boolean.TRUE.equals(state.isRunning()) && state.getExitCodeLong() != null) {
+      runs = Boolean.TRUE.equals(state.isRunning());
+      if (!runs && state.getExitCodeLong() != null) {
         return state.getExitCodeLong().intValue();
       }
       Times.sleep(SETTLE_MILLIS);
+    }
+    if (runs) {
+      throw new IOException(
+          "the connection to the container engine has ended while the command is still running");
     }
     return CANNOT_RUN;
   }

@@ -15,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
@@ -29,7 +30,7 @@ public final class BuildContext {
 
   private static final String IGNORE_FILE = ".dockerignore";
   private static final Pattern WILDCARD =
-      Pattern.compile("\\*\\*/?|[*?]|\\[[^]]+]|\\\\?.", Pattern.DOTALL);
+      Pattern.compile("\\*\\*/?|[*?]|\\[(?:\\\\.|[^]\\\\])+]|\\\\?.", Pattern.DOTALL);
 
   private final Path folder;
   private final List<Rule> rules = new ArrayList<>();
@@ -58,7 +59,18 @@ public final class BuildContext {
     String path = cleaned(line.replaceFirst("^!\\s*", ""));
     String regex =
         WILDCARD.matcher(path).replaceAll(part -> Matcher.quoteReplacement(regex(part.group())));
-    return new Rule(Pattern.compile(regex + "(/.*)?"), !line.startsWith("!"));
+    try {
+      return new Rule(Pattern.compile(regex + "(/.*)?"), !line.startsWith("!"));
+    } catch (PatternSyntaxException invalid) {
+      throw new IllegalArgumentException(
+          "the rule '"
+              + line
+              + "' of "
+              + IGNORE_FILE
+              + " is invalid ("
+              + invalid.getDescription()
+              + "), so correct or remove it");
+    }
   }
 
   /** Removes empty segments and resolves {@code .} and {@code ..}, as Docker does for each rule. */
@@ -85,9 +97,27 @@ public final class BuildContext {
       case "?" -> "[^/]";
       default ->
           part.startsWith("[") && part.length() > 1
-              ? part
+              ? characterClass(part.substring(1, part.length() - 1))
               : Pattern.quote(part.replaceFirst("^\\\\(?=.)", ""));
     };
+  }
+
+  /**
+   * Translates the text between brackets, in which only a leading {@code ^} and {@code -} are
+   * special.
+   */
+  private static String characterClass(String members) {
+    StringBuilder regex = new StringBuilder("[");
+    boolean escaped = false;
+    for (int each : members.codePoints().toArray()) {
+      if (!escaped && (each == '-' || each == '^')) {
+        regex.appendCodePoint(each);
+      } else if (escaped || each != '\\') {
+        regex.append("\\x{").append(Integer.toHexString(each)).append('}');
+      }
+      escaped = !escaped && each == '\\';
+    }
+    return regex.append(']').toString();
   }
 
   private boolean isExcluded(String path) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -29,17 +30,27 @@ record Buildx(List<String> program, EngineAddress engine) {
   private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
   private static final long POLL_MILLIS = 100;
 
-  /** Returns buildx if it is installed, as a plugin of the docker CLI or on the {@code PATH}. */
+  /**
+   * Returns buildx if it is installed, as a plugin of the docker CLI or on the {@code PATH}, and
+   * works with the engine. {@code DOCKER_BUILDKIT=0} disables buildx, as it does for Compose.
+   */
   static Optional<Buildx> find(EngineAddress engine) {
+    String enabled = System.getProperty("DOCKER_BUILDKIT", System.getenv("DOCKER_BUILDKIT"));
+    if (enabled != null && enabled.matches("(?i)0|false")) {
+      return Optional.empty();
+    }
     return Stream.of(List.of("docker", "buildx"), List.of("docker-buildx"))
         .map(program -> new Buildx(program, engine))
-        .filter(Buildx::isInstalled)
+        .filter(Buildx::works)
         .findFirst();
   }
 
-  private boolean isInstalled() {
+  private boolean works() {
     try {
-      return Subprocess.run(command(List.of("version")), "", ANSWER_LIMIT).exitCode() == 0;
+      Subprocess.Result builder = Subprocess.run(command(List.of("inspect")), "", ANSWER_LIMIT);
+      // For an engine that buildx cannot use, the command prints an error and still succeeds.
+      return builder.exitCode() == 0
+          && builder.output().lines().noneMatch(line -> line.startsWith("Error:"));
     } catch (IOException absent) {
       return false;
     }
@@ -81,9 +92,10 @@ record Buildx(List<String> program, EngineAddress engine) {
    *
    * @param output receives each line that buildx prints
    */
-  Optional<String> build(
-      String tag, EngineOptions.Build build, String platform, Consumer<String> output)
+  Optional<String> build(ImageBuild.Request request, Consumer<String> output)
       throws IOException, InterruptedException {
+    EngineOptions.Build build = request.section();
+    // Only the user can read this folder, which also holds the secrets during the build.
     Path folder = Files.createTempDirectory("swarm4j-build-");
     Path id = folder.resolve("id");
     Path log = folder.resolve("log");
@@ -96,17 +108,27 @@ record Buildx(List<String> program, EngineAddress engine) {
         file = Path.of(build.context()).resolve(file).toString();
       }
       List<String> words = new ArrayList<>(List.of("build", "--load", "--progress=plain"));
-      words.addAll(List.of("--tag=" + tag, "--file=" + file, "--iidfile=" + id));
-      words.addAll(options(build, platform));
+      words.addAll(List.of("--tag=" + request.tag(), "--file=" + file, "--iidfile=" + id));
+      words.addAll(options(build, request.platform()));
+      for (Map.Entry<String, String> secret : build.secrets().entrySet()) {
+        Path content =
+            Files.write(
+                folder.resolve("secret" + words.size()),
+                request.secrets().apply(secret.getValue()).bytes());
+        words.add(
+            "--secret=" + csvField("id=" + secret.getKey()) + "," + csvField("src=" + content));
+      }
       words.addAll(List.of("--", build.context()));
       return run(command(words), log, output) == 0
           ? Optional.of(Files.readString(id).strip())
           : Optional.empty();
     } finally {
-      for (Path path : List.of(id, log, inline, folder)) {
-        Files.deleteIfExists(path);
-      }
+      LocalFiles.deleteTree(folder);
     }
+  }
+
+  private static String csvField(String text) {
+    return text.matches("[^,\"]*") ? text : "\"" + text.replace("\"", "\"\"") + "\"";
   }
 
   private static List<String> options(EngineOptions.Build build, String platform) {

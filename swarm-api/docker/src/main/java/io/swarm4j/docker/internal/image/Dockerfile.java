@@ -7,14 +7,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds in the text of a Dockerfile what must be known before a build. It does not validate the
@@ -23,16 +27,17 @@ import java.util.stream.Collectors;
  * @param text the text, which is empty if the build's context is remote
  */
 record Dockerfile(String text) {
-  private static final Pattern BUILDKIT =
-      Pattern.compile(
-          "(?im)^[ \\t]*(?:(?:RUN|COPY|ADD)[ \\t]+(?:--\\S+[ \\t]+)*"
-              + "(?:--(?!from=|chown=)[a-z]|<<)"
-              + "|ARG[ \\t]+(?:TARGET|BUILD)(?:PLATFORM|OS|ARCH|VARIANT)[ \\t]*$"
-              + "|FROM[ \\t]+--platform=\\$\\{?(?:TARGET|BUILD)PLATFORM)");
+  private static final Pattern BUILDKIT_FLAG =
+      Pattern.compile("(?i)^(?:RUN|COPY|ADD)\\s+(?:--\\S+\\s+)*(--(?!from=|chown=)[a-z-]+)");
+  private static final Pattern HERE_DOCUMENT =
+      Pattern.compile("(?<!<)<<-?\\s*[\"'\\\\]?([^\\s\"'<>|;&]+)");
+  private static final Pattern BACKTICK_ESCAPE = Pattern.compile("(?im)^#\\s*escape\\s*=\\s*`");
+  private static final String PLATFORM_ARGUMENT = "(?:TARGET|BUILD)(?:PLATFORM|OS|ARCH)";
   private static final Pattern IMAGE =
       Pattern.compile(
-          "(?im)^[ \\t]*(?:FROM[ \\t]+(?:--\\S+[ \\t]+)*|COPY[ \\t]+(?:--\\S+[ \\t]+)*--from=)(\\S+)");
-  private static final Pattern STAGE = Pattern.compile("(?im)^[ \\t]*FROM[ \\t]");
+          "(?im)^[ \\t]*(?:FROM[ \\t]+(?:--\\S+[ \\t]+)*"
+              + "|COPY[ \\t]+(?:--\\S+[ \\t]+)*--from=)(\\S+)");
+
   private static final Pattern STAGE_NAME =
       Pattern.compile("(?im)^[ \\t]*FROM[ \\t].*[ \\t]AS[ \\t]+(\\S+)");
   private static final Pattern DEFAULT =
@@ -53,15 +58,61 @@ record Dockerfile(String text) {
   }
 
   /**
-   * Checks whether the file uses a flag, a here-document or a platform argument that only BuildKit
-   * knows. The classic builder would leave such an argument empty without an error.
+   * Describes the first syntax that only BuildKit understands, or returns an empty result. The
+   * classic builder would skip a here-document and leave a platform argument empty, both without an
+   * error.
+   *
+   * @param arguments the arguments that the build sets
    */
-  boolean needsBuildKit() {
-    return BUILDKIT.matcher(text).find();
+  Optional<String> buildKitSyntax(Map<String, String> arguments) {
+    Set<String> lines = text.lines().map(String::strip).collect(Collectors.toSet());
+    Set<String> declared = platformArguments();
+    Set<String> withValue = new HashSet<>(arguments.keySet());
+    DEFAULT.matcher(text).results().forEach(each -> withValue.add(each.group(1)));
+    for (String instruction : instructions()) {
+      Matcher flag = BUILDKIT_FLAG.matcher(instruction);
+      if (flag.find()) {
+        return Optional.of("the flag " + flag.group(1));
+      }
+      // Without a line that ends the document, the characters are an operator or a text.
+      for (MatchResult document : HERE_DOCUMENT.matcher(instruction).results().toList()) {
+        if (lines.contains(document.group(1))) {
+          return Optional.of("the here-document <<" + document.group(1));
+        }
+      }
+      for (MatchResult variable : VARIABLE.matcher(instruction).results().toList()) {
+        String name = Objects.requireNonNullElse(variable.group(1), variable.group(2));
+        boolean automatic =
+            declared.contains(name)
+                || (name.matches(PLATFORM_ARGUMENT) && instruction.matches("(?i)FROM\\s.*"));
+        if (automatic && variable.group(3) == null && !withValue.contains(name)) {
+          return Optional.of("the argument " + name);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
-  boolean hasStages() {
-    return STAGE.matcher(text).results().count() > 1;
+  /** Returns the arguments such as {@code TARGETARCH} that the file declares without a value. */
+  Set<String> platformArguments() {
+    return instructions().stream()
+        .filter(instruction -> instruction.matches("(?i)ARG\\s.*"))
+        .flatMap(instruction -> Stream.of(instruction.split("\\s+", -1)))
+        .filter(word -> word.matches(PLATFORM_ARGUMENT))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the lines without comments, with each continued line joined to the next. */
+  private List<String> instructions() {
+    String escape = BACKTICK_ESCAPE.matcher(text).find() ? "`" : "\\";
+    return text.lines()
+        .map(String::stripTrailing)
+        .filter(line -> !line.isEmpty() && !line.strip().startsWith("#"))
+        .collect(Collectors.joining("\n"))
+        .replace(escape + "\n", "")
+        .lines()
+        .map(String::strip)
+        .toList();
   }
 
   /** Returns the images that {@code FROM} and {@code COPY --from} name, with arguments replaced. */

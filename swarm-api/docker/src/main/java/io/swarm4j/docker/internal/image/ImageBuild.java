@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.image;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.command.BuildImageCmd;
 import com.github.dockerjava.api.model.AuthConfigurations;
 import com.github.dockerjava.api.model.BuildResponseItem;
@@ -9,6 +10,7 @@ import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineStream;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.store.seal.FileErrors;
 import java.io.BufferedOutputStream;
@@ -18,28 +20,34 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Builds one image on the engine from the {@code build} section of a compose file. The engine's
- * classic builder needs no other program, so {@link Buildx} is used only for a Dockerfile that
- * needs BuildKit.
+ * Builds one image on the engine from the {@code build} section of a compose file. Like Compose, it
+ * uses {@link Buildx} if possible, and otherwise the engine's classic builder.
  */
 public final class ImageBuild extends EngineStream<BuildResponseItem> {
+  private static final Logger LOG = LoggerFactory.getLogger(ImageBuild.class);
   private static final Pattern BUILT = Pattern.compile("Successfully built (\\p{XDigit}+)");
   private static final Pattern COLORS = Pattern.compile("\u001b\\[[0-9;]*m");
   private static final int KEPT_LINES = 20;
-  private static final String CLASSIC_REMEDY =
-      "correct the Dockerfile, or, if it needs BuildKit, install the docker CLI with buildx, or name"
-          + " the image with the key image and run docker compose build first";
+  private static final Pattern FAILED_COMMAND =
+      Pattern.compile("did not complete successfully|executor failed running");
+  private static final Pattern IMAGE_ID = Pattern.compile("(sha256:)?[0-9a-f]{12,64}");
+  private static final String CORRECT = "correct the Dockerfile";
+  private static final String GET_BUILDKIT =
+      "install a buildx for which docker buildx inspect succeeds and unset DOCKER_BUILDKIT, or name the image with the key image and run docker compose build first";
 
   private final Consumer<String> progress;
   private final Deque<String> lastLines = new ArrayDeque<>();
@@ -51,53 +59,93 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
   }
 
   /**
-   * Builds and tags an image, and returns a reference to it. This method blocks.
+   * The image to build.
    *
    * @param platform the platform to build for, or an empty string for that of the engine
+   * @param secrets returns the content of the secret that has a given name in the swarm
+   */
+  public record Request(
+      String tag,
+      EngineOptions.Build section,
+      String platform,
+      Function<String, Payload> secrets) {}
+
+  /**
+   * Builds and tags an image, and returns a reference to it. This method blocks.
+   *
    * @param progress receives each line of the build's output
    * @throws TaskFailure if the build fails. The message ends with the last lines of the output
    */
   public static String run(
-      EngineConnection engine,
-      EngineImages images,
-      String tag,
-      EngineOptions.Build build,
-      String platform,
-      Consumer<String> progress)
+      EngineConnection engine, EngineImages images, Request request, Consumer<String> progress)
       throws InterruptedException {
     try {
-      Dockerfile file = Dockerfile.of(build);
-      // Podman's own builder understands the syntax of BuildKit.
-      Supplier<Optional<Buildx>> buildx =
-          () -> engine.isPodman() ? Optional.empty() : Buildx.find(engine.address());
-      ImageBuild result = new ImageBuild(progress);
-      Optional<Buildx> chosen = file.needsBuildKit() ? buildx.get() : Optional.empty();
-      if (chosen.isEmpty()) {
-        result.runClassic(engine, images, tag, build, file, platform);
-        chosen = result.mayNeedBuildKit(file) ? buildx.get() : Optional.empty();
-      }
-      if (chosen.isEmpty()) {
-        return result.imageId(tag, CLASSIC_REMEDY);
-      }
-      result = new ImageBuild(progress);
-      result.runBuildx(chosen.get(), images, tag, build, platform);
-      return result.imageId(tag, "correct the Dockerfile");
+      return build(engine, images, request, progress);
     } catch (IOException unreadable) {
       throw failure(
-          tag,
-          FileErrors.reason(unreadable, Path.of(build.context()))
+          request.tag(),
+          FileErrors.reason(unreadable, Path.of(request.section().context()))
               + "; correct the service's build section");
     }
   }
 
-  private void runClassic(
-      EngineConnection engine,
-      EngineImages images,
-      String tag,
-      EngineOptions.Build build,
-      Dockerfile file,
-      String platform)
+  private static String build(
+      EngineConnection engine, EngineImages images, Request request, Consumer<String> progress)
       throws IOException, InterruptedException {
+    String tag = request.tag();
+    Map<String, String> arguments = request.section().args();
+    Dockerfile file = Dockerfile.of(request.section());
+    ImageBuild classic = new ImageBuild(progress);
+    if (engine.isPodman()) { // Podman's own builder understands the syntax of BuildKit.
+      if (!request.section().secrets().isEmpty()) {
+        warn(
+            "Podman builds "
+                + tag
+                + " without its secrets; name the image with the key image, and build it first");
+      }
+      classic.runClassic(engine, images, request, file);
+      return classic.imageId(tag, CORRECT);
+    }
+    // BuildKit would take an id for a name, and look it up in a registry.
+    boolean namesId = file.images(arguments).stream().anyMatch(IMAGE_ID.asMatchPredicate());
+    Optional<Buildx> buildx = namesId ? Optional.empty() : Buildx.find(engine.address());
+    Optional<String> syntax = file.buildKitSyntax(arguments);
+    if (buildx.isEmpty()) {
+      String remedy = namesId ? "name its base images by tag instead of by id" : GET_BUILDKIT;
+      if (syntax.isPresent()) {
+        throw failure(tag, "the Dockerfile needs BuildKit for " + syntax.get() + "; " + remedy);
+      }
+      classic.runClassic(engine, images, request, file);
+      return classic.imageId(tag, CORRECT + ", or, if it needs BuildKit, " + remedy);
+    }
+    ImageBuild modern = new ImageBuild(progress);
+    modern.runBuildx(buildx.get(), images, request);
+    // Only the classic builder can join a named network, or build offline despite a line "#
+    // syntax".
+    if (syntax.isEmpty() && modern.hasFailedOutsideOfCommands()) {
+      classic.runClassic(engine, images, request, file);
+      if (classic.hasSucceeded()) {
+        warn(
+            "the classic builder has built "
+                + tag
+                + ", because buildx has failed:"
+                + modern.output());
+        return classic.imageId(tag, CORRECT);
+      }
+    }
+    return modern.imageId(tag, CORRECT);
+  }
+
+  /** Logs a warning, and also prints it, because many test suites have no logger. */
+  private static void warn(String warning) {
+    LOG.warn("{}", warning);
+    System.err.println("swarm4j: warning: " + warning);
+  }
+
+  private void runClassic(
+      EngineConnection engine, EngineImages images, Request request, Dockerfile file)
+      throws IOException, InterruptedException {
+    EngineOptions.Build build = request.section();
     String context = build.context();
     try (Closeables resources = new Closeables()) {
       BuildImageCmd command = engine.streams().buildImageCmd();
@@ -115,31 +163,44 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
             .withDockerfilePath(BuildContext.DOCKERFILE)
             .withBuildAuthConfigs(logins(images, file, build));
       }
-      configure(command.withTags(Set.of(tag)), build, platform);
+      for (String name : file.platformArguments()) {
+        command.withBuildArg(name, platformArgument(name, request.platform(), engine));
+      }
+      configure(command.withTags(Set.of(request.tag())), build, request.platform());
       resources.own(command.exec(this)).await();
     } catch (RuntimeException refused) {
       end(null, EngineFailures.text(refused));
     }
   }
 
-  /**
-   * Checks whether the classic builder has failed in a way that BuildKit might not. A failed
-   * command counts only if the file has several stages, because BuildKit skips those that are not
-   * used.
-   */
-  private synchronized boolean mayNeedBuildKit(Dockerfile file) {
-    return error != null && (!error.contains("returned a non-zero code") || file.hasStages());
+  /** Returns the value that BuildKit gives to an argument such as {@code TARGETARCH}. */
+  private static String platformArgument(String name, String target, EngineConnection engine) {
+    String platform = target;
+    if (name.startsWith("BUILD") || !target.contains("/")) {
+      JsonNode version = engine.get("/version", Map.of()).json();
+      platform = version.path("Os").asText() + "/" + version.path("Arch").asText();
+    }
+    return name.endsWith("PLATFORM")
+        ? platform
+        : platform.split("/", -1)[name.endsWith("OS") ? 0 : 1];
   }
 
-  private void runBuildx(
-      Buildx buildx, EngineImages images, String tag, EngineOptions.Build build, String platform)
+  private synchronized boolean hasSucceeded() {
+    return error == null && built != null;
+  }
+
+  private boolean hasFailedOutsideOfCommands() {
+    return !hasSucceeded() && !FAILED_COMMAND.matcher(output()).find();
+  }
+
+  private void runBuildx(Buildx buildx, EngineImages images, Request request)
       throws IOException, InterruptedException {
-    Optional<String> id = buildx.build(tag, build, platform, this::note);
+    Optional<String> id = buildx.build(request, this::note);
     if (id.isEmpty()) {
       end(null, "docker buildx reported an error");
     } else {
       // The containerd image store does not know an image by every id that buildx may report.
-      end(images.find(id.get()).isPresent() ? id.get() : tag, null);
+      end(images.find(id.get()).isPresent() ? id.get() : request.tag(), null);
     }
   }
 
@@ -209,12 +270,11 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
       return built;
     }
     String reason = Objects.requireNonNullElse(error, "the engine did not confirm it").strip();
-    throw failure(
-        tag,
-        reason
-            + "; "
-            + remedy
-            + lastLines.stream().map(line -> "\n    " + line).collect(Collectors.joining()));
+    throw failure(tag, reason + "; " + remedy + output());
+  }
+
+  private synchronized String output() {
+    return lastLines.stream().map(line -> "\n    " + line).collect(Collectors.joining());
   }
 
   private static TaskFailure failure(String tag, String text) {

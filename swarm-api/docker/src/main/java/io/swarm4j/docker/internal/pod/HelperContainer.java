@@ -70,6 +70,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private volatile Map<String, Ip> addresses = Map.of();
   private volatile Set<Ip> gateways = Set.of();
+  private volatile Set<Ip> outside = Set.of();
   private final DirectRoute direct = new DirectRoute();
   private volatile Consumer<byte[]> packets = packet -> {};
 
@@ -116,7 +117,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
     EngineConnection engine = tools.engine();
     String path = "/" + engine.version() + "/containers/" + id + "/attach";
     HijackedStream stream =
-        HijackedStream.open(engine.address(), path + "?stream=1&stdin=1&stdout=1&stderr=1", "");
+        HijackedStream.open(engine, tools.work(), path + "?stream=1&stdin=1&stdout=1&stderr=1", "");
     HelperContainer helper = new HelperContainer(tools, id, new HelperChannel(stream));
     CompletableFuture<String> greeting = helper.expect(0);
     try {
@@ -375,9 +376,32 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
     changeDiversion(request.toString(), receiver);
   }
 
+  /**
+   * Makes the helper resolve, in the background, the names by which its container reaches the
+   * test's machine.
+   */
+  void resolveHost(Set<String> names) {
+    channel.send(Frame.of(Type.REQUEST, 0, "resolve " + String.join(" ", names)));
+  }
+
   @Override
-  public Set<Ip> gateways() {
-    return gateways;
+  public Set<Ip> hostAddresses() throws IOException {
+    Set<Ip> all = new HashSet<>(gateways);
+    try {
+      ask("resolved")
+          .lines()
+          .map(Ip::parse)
+          .filter(
+              address ->
+                  !address.toInetAddress().isLoopbackAddress()
+                      && !address.toInetAddress().isAnyLocalAddress())
+          .forEach(all::add);
+    } catch (IOException failure) {
+      if (!ended.isDone()) {
+        throw failure;
+      }
+    }
+    return all;
   }
 
   @Override
@@ -389,6 +413,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
       request.append(',').append(DirectRoute.FIRST_PORT).append('-').append(DirectRoute.LAST_PORT);
     }
     peers.forEach(peer -> request.append(' ').append(peer));
+    outside = Set.copyOf(peers);
     changeDiversion(request.toString(), receiver);
   }
 
@@ -421,7 +446,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
 
   private boolean isSpared(InetSocketAddress remote) {
     return direct.isSource(remote)
-        || (remote.getPort() == DNS_PORT && gateways.contains(Ip.of(remote.getAddress())));
+        || (remote.getPort() == DNS_PORT && outside.contains(Ip.of(remote.getAddress())));
   }
 
   /** Stops the helper, which releases its addresses and names. This method blocks. */

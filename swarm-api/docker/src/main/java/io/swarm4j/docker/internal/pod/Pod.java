@@ -1,10 +1,8 @@
 package io.swarm4j.docker.internal.pod;
 
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.model.Mount;
 import io.swarm4j.model.internal.ComposeProject;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +21,7 @@ final class Pod {
   private final String container;
   private final @Nullable Namespace namespace;
   private final boolean ownsNamespace;
-  private final List<Mount> erasable;
+  private final PodMounts mounts;
   private final Set<PodTask> tasks = new LinkedHashSet<>();
   private @Nullable PodTask latest;
   private boolean inUse;
@@ -39,7 +37,6 @@ final class Pod {
    * @param disk the name under which the slot keeps its anonymous volumes
    * @param namespace the namespace of the task's container, or null if the engine provides it
    * @param ownsNamespace false if the namespace belongs to another pod
-   * @param erasable the named volumes that the loss of the disk erases
    */
   Pod(
       TaskContext creator,
@@ -47,13 +44,13 @@ final class Pod {
       String container,
       @Nullable Namespace namespace,
       boolean ownsNamespace,
-      List<Mount> erasable) {
+      PodMounts mounts) {
     this.creator = creator;
     this.disk = disk;
     this.container = container;
     this.namespace = namespace;
     this.ownsNamespace = ownsNamespace;
-    this.erasable = List.copyOf(erasable);
+    this.mounts = mounts;
   }
 
   TaskContext creator() {
@@ -73,8 +70,8 @@ final class Pod {
     return ownsNamespace && namespace != null ? namespace.helper() : null;
   }
 
-  List<Mount> erasable() {
-    return erasable;
+  PodMounts mounts() {
+    return mounts;
   }
 
   /**

@@ -48,19 +48,23 @@ final class PodMounts {
   private final List<Mount> mounts = new ArrayList<>();
   private final List<Mount> local = new ArrayList<>();
   private final List<Mount> erasable = new ArrayList<>();
+  private final List<Mount> shareable;
   private final Map<String, TaskFile> copied = new LinkedHashMap<>();
 
   /**
    * Plans the mounts of a task.
    *
    * @param disk the name under which the task's slot keeps its anonymous volumes
+   * @param inherited the mounts of {@code volumes_from}, which replace the volumes of the image but
+   *     not the mounts of the spec
    */
   PodMounts(
       EngineSession session,
       EngineConnection engine,
       TaskContext task,
       InspectImageResponse image,
-      String disk)
+      String disk,
+      List<Mount> inherited)
       throws IOException {
     this.session = session;
     this.engine = engine;
@@ -70,11 +74,19 @@ final class PodMounts {
       byTarget.put(
           folder(target), MountBuilder.builder().type(MountType.VOLUME).target(target).build());
     }
+    inherited.forEach(mount -> byTarget.put(folder(mount.target()), mount));
     ContainerMounts.of(task).forEach(mount -> byTarget.put(folder(mount.target()), mount));
     Set<String> inMemory = new HashSet<>();
     PodPlan.of(task).settings().tmpfs().keySet().forEach(target -> inMemory.add(folder(target)));
     byTarget.keySet().removeAll(inMemory);
-    byTarget.values().forEach(mount -> add(mount, disk));
+    for (Mount mount : byTarget.values()) {
+      if (inherited.contains(mount)) {
+        mounts.add(mount);
+      } else {
+        add(mount, disk);
+      }
+    }
+    shareable = mounts.stream().filter(mount -> mount.type() != MountType.TMPFS).toList();
     planFiles(Stream.concat(byTarget.keySet().stream(), inMemory.stream()).toList());
     ContainerMounts.requireSupported(mounts, task.files(), engine, EngineSettings.DEFAULT);
   }
@@ -159,6 +171,11 @@ final class PodMounts {
 
   List<Mount> mounts() {
     return mounts;
+  }
+
+  /** Returns the mounts that another container gets with {@code volumes_from}. */
+  List<Mount> shareable() {
+    return shareable;
   }
 
   /** Returns the named volumes whose content the loss of the task's disk erases. */

@@ -60,10 +60,13 @@ record PodPlan(TaskContext task, EngineOptions settings) {
         : "";
   }
 
-  /** Returns whether the task joins the process or IPC namespace of another service. */
-  boolean joinsProcesses() {
-    return Stream.of(settings.ipc(), settings.pid())
-        .anyMatch(mode -> mode != null && mode.startsWith(SERVICE_MODE));
+  /**
+   * Returns whether the task uses the volumes, or the process or IPC namespace, of another service.
+   */
+  boolean needsOtherContainers() {
+    return !settings.volumesFrom().isEmpty()
+        || Stream.of(settings.ipc(), settings.pid())
+            .anyMatch(mode -> mode != null && mode.startsWith(SERVICE_MODE));
   }
 
   boolean needsHelper() {
@@ -129,6 +132,17 @@ record PodPlan(TaskContext task, EngineOptions settings) {
         .map(
             stack ->
                 stack + "-" + service.substring(stack.length() + 1) + "-" + task.task().slot());
+  }
+
+  /** Returns the names that Docker, Podman and {@code extra_hosts} give to the user's machine. */
+  static Set<String> namesOfHost(HostConfig container) {
+    Set<String> names =
+        new LinkedHashSet<>(List.of("host.docker.internal", "host.containers.internal"));
+    Stream.ofNullable(container.getExtraHosts())
+        .flatMap(Stream::of)
+        .filter(entry -> entry.endsWith(":host-gateway"))
+        .forEach(entry -> names.add(entry.substring(0, entry.indexOf(':'))));
+    return names;
   }
 
   static List<String> serviceNames(String service, List<String> aliases) {

@@ -6,6 +6,7 @@ import io.swarm4j.agent.OpenContainers;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.compose.Stack;
 import io.swarm4j.docker.AdmissionPolicy;
 import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.docker.RegistryCredentials;
@@ -19,6 +20,8 @@ import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Secret;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
@@ -28,6 +31,7 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,8 +62,14 @@ final class PodRuntimes implements ContainerRuntimes {
 
   private final Time time;
   private final List<ServiceSpec> services;
+  private final Map<String, Payload> secrets = new HashMap<>();
+  private final Supplier<EngineConnection> engines;
+  private final CompletableFuture<Connected> connected = new CompletableFuture<>();
+  private volatile @Nullable Thread connecting;
   private final Closeables resources = new Closeables();
   private volatile @Nullable Parts parts;
+
+  private record Connected(ContainerTools tools, SessionImages images, EngineSession session) {}
 
   /** The collaborators that all tasks share. */
   record Parts(
@@ -88,14 +98,20 @@ final class PodRuntimes implements ContainerRuntimes {
     }
 
     @Override
-    public ContainerRuntimes runtimes(Time time, List<ServiceSpec> services) {
-      return new PodRuntimes(time, services);
+    public ContainerRuntimes runtimes(Time time, List<Stack> stacks) {
+      return new PodRuntimes(
+          time,
+          stacks,
+          () -> EngineDiscovery.ofProcess().connect(EngineConnection.DEFAULT_ANSWER_LIMIT));
     }
   }
 
-  private PodRuntimes(Time time, List<ServiceSpec> services) {
+  PodRuntimes(Time time, List<Stack> stacks, Supplier<EngineConnection> engines) {
     this.time = time;
-    this.services = List.copyOf(services);
+    this.engines = engines;
+    this.services = stacks.stream().flatMap(stack -> stack.services().stream()).toList();
+    stacks.forEach(
+        stack -> stack.secrets().forEach(secret -> secrets.put(secret.name(), secret.data())));
   }
 
   private Parts parts() {
@@ -103,35 +119,76 @@ final class PodRuntimes implements ContainerRuntimes {
   }
 
   @Override
-  public void begin(Supplier<View> views, @Nullable PacketFaults faults) {
-    String id = HexFormat.of().toHexDigits(time.newChance().nextLong()).substring(0, 10);
-    ContainerTools tools = resources.own(connect());
-    SessionImages images = new SessionImages(tools);
+  public void connect() {
+    Thread thread = time.newThreads("swarm-docker-connect").newThread(this::openSession);
+    // The settings of Testcontainers are a resource of the caller's class loader.
+    thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
+    connecting = thread;
+    thread.start();
+  }
+
+  private void openSession() {
     try {
-      EngineSession session = resources.own(new EngineSession(tools, id, images.helper()));
-      Pods pods = new Pods(tools, session, views, faults);
-      ProgramFronts fronts = resources.own(new ProgramFronts(session, views, pods));
-      parts =
-          new Parts(
-              tools,
-              views,
-              session,
-              images,
-              pods,
-              fronts,
-              new DiskErasure(session, tools.engine()));
-    } catch (InterruptedException stop) {
-      throw interrupted(stop);
+      String id = HexFormat.of().toHexDigits(time.newChance().nextLong()).substring(0, 10);
+      ContainerTools tools = resources.own(newTools());
+      SessionImages images = new SessionImages(tools, this::secret);
+      connected.complete(
+          new Connected(
+              tools, images, resources.own(new EngineSession(tools, id, images.helper()))));
+    } catch (InterruptedException | RuntimeException | Error failure) {
+      connected.completeExceptionally(failure);
     }
+  }
+
+  /** Returns the content of a build's secret, whose stack may not have been deployed yet. */
+  private Payload secret(String name) {
+    Secret deployed = parts().views().get().secretNamed(name);
+    Payload content = deployed == null ? secrets.get(name) : deployed.spec().data();
+    if (content == null) {
+      throw EngineFailures.startFailed(
+          "the secret " + name + " of the build does not exist; deploy the whole stack");
+    }
+    return content;
+  }
+
+  @Override
+  public void begin(Supplier<View> views, @Nullable PacketFaults faults) {
+    Connected engine = awaitConnection();
+    EngineSession session = engine.session();
+    Pods pods = new Pods(engine.tools(), session, views, faults);
+    ProgramFronts fronts = resources.own(new ProgramFronts(session, views, pods));
+    parts =
+        new Parts(
+            engine.tools(),
+            views,
+            session,
+            engine.images(),
+            pods,
+            fronts,
+            new DiskErasure(session, engine.tools().engine()));
     follow(-1);
   }
 
-  private ContainerTools connect() {
+  private Connected awaitConnection() {
     try {
-      EngineConnection engine =
-          EngineDiscovery.ofProcess().connect(EngineConnection.DEFAULT_ANSWER_LIMIT);
+      return connected.get();
+    } catch (InterruptedException stop) {
+      throw interrupted(stop);
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof RuntimeException cause
+          ? cause
+          : new UnavailableException("the containers cannot start: " + failed.getCause(), failed);
+    }
+  }
+
+  private ContainerTools newTools() {
+    try {
       return new ContainerTools(
-          time, engine, PullPolicy.MISSING, RegistryCredentials.STORED, new PulledImages(null));
+          time,
+          engines.get(),
+          PullPolicy.MISSING,
+          RegistryCredentials.STORED,
+          new PulledImages(null));
     } catch (UnavailableException absent) {
       if (services.isEmpty()) {
         throw absent;
@@ -260,6 +317,11 @@ final class PodRuntimes implements ContainerRuntimes {
 
   @Override
   public void close() {
+    Thread thread = connecting;
+    if (thread != null && !connected.isDone()) {
+      thread.interrupt();
+      connected.handle((engine, failure) -> true).join();
+    }
     prepareToClose();
     resources.close();
   }

@@ -1,6 +1,6 @@
 package io.swarm4j.docker.internal.pod;
 
-import com.github.dockerjava.api.model.WaitResponse;
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.Container.ProbeResult;
 import io.swarm4j.agent.ExecStreams;
@@ -12,7 +12,6 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.internal.Relays;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
-import io.swarm4j.docker.internal.client.EngineStream;
 import io.swarm4j.docker.internal.container.ContainerLogReading;
 import io.swarm4j.docker.internal.container.ContainerMeter;
 import io.swarm4j.docker.internal.container.DockerHealthChecks;
@@ -52,7 +51,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs one task in the {@link Pod} of its slot. Unlike a server's task, it may restart the
- * container of an earlier task, and it does not outlast an outage of the engine.
+ * container of an earlier task, and it is killed if its helper exits.
  *
  * <p>One worker thread waits for the container's exit.
  */
@@ -80,7 +79,13 @@ final class PodTask extends EngineTask {
   private volatile boolean isEarly = true;
   private volatile boolean erasesDisk;
   private volatile boolean hasRunHooks;
+  private volatile boolean isDeleted;
   private boolean paused;
+
+  /**
+   * The engine's time of the start of the container's last finished run, or null if there is none.
+   */
+  private volatile @Nullable String lastStart;
 
   // The part of the container's log that belongs to this task, by the engine's clock.
   private volatile @Nullable Instant logFrom;
@@ -119,7 +124,7 @@ final class PodTask extends EngineTask {
         context.scope() == null
             ? parts.images().of(context.service())
             : tools.images().ensure(context, progress -> {}, cancel -> {});
-    if (parts.pods().isFirstOfSlot(context) && !PodPlan.of(context).joinsProcesses()) {
+    if (parts.pods().isFirstOfSlot(context) && !PodPlan.of(context).needsOtherContainers()) {
       claim();
     }
   }
@@ -144,6 +149,7 @@ final class PodTask extends EngineTask {
    */
   void succeed(@Nullable PodTask predecessor) {
     hasRunHooks = predecessor != null && predecessor.hasRunHooks;
+    lastStart = predecessor == null ? null : predecessor.lastStart;
     Instant now = new ImageStore(tools.engine()).clock().orElse(null);
     if (predecessor != null && now != null) {
       predecessor.logUntil = now;
@@ -166,7 +172,7 @@ final class PodTask extends EngineTask {
       followed.begin();
     }
     try {
-      tools.onEngine().start(own.container());
+      run().start(lastStart);
     } catch (RuntimeException failure) {
       throw startFailed(failure);
     }
@@ -174,7 +180,7 @@ final class PodTask extends EngineTask {
     tools.work().execute(() -> awaitExit(own));
     if (namespace != null) {
       // A container whose helper has gone has no network, so it is replaced.
-      Callbacks.thenAccept(namespace.helper().ended(), why -> forceToEnd());
+      Callbacks.thenAccept(namespace.helper().ended(), this::endWithoutNetwork);
     }
     if (!hasRunHooks) {
       runHooks(own);
@@ -182,6 +188,17 @@ final class PodTask extends EngineTask {
     loop().schedule(untilFirstCheckOfEngine(), () -> isEarly = false);
     loop().schedule(PORT_TIMEOUT, () -> awaitsPorts = false);
     return new ContainerStatus(own.container(), 0, null, List.copyOf(declaredPorts()), null);
+  }
+
+  private ContainerRun run() {
+    return new ContainerRun(tools, containerId(), parts.pods()::isClosing);
+  }
+
+  private void endWithoutNetwork(String why) {
+    if (released.getCount() > 0 && !parts.pods().isClosing()) {
+      LOG.warn("task={} is killed, because {}", context.name(), why);
+    }
+    forceToEnd();
   }
 
   /** Runs the commands of {@code post_start}, and kills the container if one of them fails. */
@@ -232,13 +249,10 @@ final class PodTask extends EngineTask {
 
   private void awaitExit(Pod own) {
     Exit exit;
-    try (EngineStream<WaitResponse> waiting =
-        new EngineStream<>() {
-          @Override
-          public void onNext(WaitResponse ignored) {}
-        }) {
-      tools.engine().streams().waitContainerCmd(own.container()).exec(waiting).await();
-      exit = exitOf(tools.onEngine().inspect(own.container()));
+    try {
+      InspectContainerResponse exited = run().awaitExit();
+      lastStart = exited.getState().getStartedAt();
+      exit = exitOf(exited);
     } catch (InterruptedException | RuntimeException lost) {
       exit = new Exit(KILLED, false, "the container is lost: " + EngineFailures.text(lost));
     }
@@ -247,7 +261,7 @@ final class PodTask extends EngineTask {
       // The successor must not start before the volumes are empty.
       parts
           .erasure()
-          .arrive(task(), own.erasable())
+          .arrive(task(), own.mounts().erasable())
           .handle(
               (done, failure) ->
                   failure == null ? erased.complete(null) : erased.completeExceptionally(failure))
@@ -291,7 +305,7 @@ final class PodTask extends EngineTask {
 
   @Override
   protected void forceToEnd() {
-    inBackground(() -> send("SIGKILL"));
+    inBackground(() -> run().deliver(() -> send("SIGKILL")));
   }
 
   private void inBackground(Step step) {
@@ -344,6 +358,7 @@ final class PodTask extends EngineTask {
 
   @Override
   protected CompletionStage<Void> doRemove() {
+    isDeleted = true;
     return onWorker(
         () -> {
           Pod own = pod;
@@ -459,6 +474,15 @@ final class PodTask extends EngineTask {
   }
 
   // --- Logs and usage ---
+
+  @Override
+  public AutoCloseable logs(LogOptions options, LogSink sink) {
+    if (isDeleted) { // The container can outlast the task, and then still has its lines.
+      sink.end();
+      return () -> {};
+    }
+    return super.logs(options, sink);
+  }
 
   @Override
   protected ContainerLogReading newLogReading(LogOptions options, LogSink sink) {

@@ -22,6 +22,8 @@ import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
 import io.swarm4j.time.internal.Times;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -127,7 +129,7 @@ final class Pods {
       throws IOException, InterruptedException {
     EngineConnection engine = tools.engine();
     PodPlan plan = PodPlan.of(task);
-    PodMounts mounts = new PodMounts(session, engine, task, image, disk);
+    PodMounts mounts = new PodMounts(session, engine, task, image, disk, inheritedMounts(plan));
     CreateContainerCmd command =
         plan.container(engine, session, SessionImages.id(image), mounts, plan.networkMode());
     HostConfig config = Objects.requireNonNull(command.getHostConfig());
@@ -145,7 +147,7 @@ final class Pods {
       undo.own(() -> session.remove(id));
       mounts.fill(id);
       mounts.requireVisible(id);
-      return new Pod(task, disk, id, namespace, plan.needsHelper(), mounts.erasable());
+      return new Pod(task, disk, id, namespace, plan.needsHelper(), mounts);
     } catch (RuntimeException refused) {
       undo.close();
       throw mounts.explain(refused);
@@ -155,9 +157,30 @@ final class Pods {
     }
   }
 
+  /** Returns the mounts of the first container of each service that {@code volumes_from} names. */
+  private List<Mount> inheritedMounts(PodPlan plan) {
+    List<Mount> inherited = new ArrayList<>();
+    for (String entry : plan.settings().volumesFrom()) {
+      Service owner = views.get().serviceNamed(entry.split(":", -1)[0]);
+      Slot first =
+          owner == null ? null : slots.get(new SlotId(owner.id(), new SlotKey.Numbered(1)));
+      Pod pod = first == null ? null : first.pod;
+      if (pod != null) {
+        pod.mounts()
+            .shareable()
+            .forEach(
+                mount -> inherited.add(entry.endsWith(":ro") ? mount.withReadOnly(true) : mount));
+      }
+    }
+    return inherited;
+  }
+
   private Pod.Namespace newNamespace(PodPlan plan, HostConfig ofTask) throws IOException {
     Map<String, ContainerNetwork> endpoints = plan.endpoints(session, views.get());
     HelperContainer helper = startHelper(plan, ofTask, endpoints);
+    if (faults != null && !plan.isOnHost()) {
+      helper.resolveHost(PodPlan.namesOfHost(ofTask));
+    }
     return new Pod.Namespace(
         helper,
         new PortBridge(

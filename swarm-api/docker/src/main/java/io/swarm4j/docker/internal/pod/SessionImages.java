@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ final class SessionImages {
       "name an image that has python3 with -D" + HELPER_PROPERTY + " or " + HELPER_VARIABLE;
 
   private final ContainerTools tools;
+  private final Function<String, Payload> secrets;
   private final Map<Wanted, Obtained> images = new ConcurrentHashMap<>();
 
   private record Wanted(
@@ -53,7 +55,8 @@ final class SessionImages {
     private @Nullable InspectImageResponse image;
   }
 
-  SessionImages(ContainerTools tools) {
+  SessionImages(ContainerTools tools, Function<String, Payload> secrets) {
+    this.secrets = secrets;
     this.tools = tools;
   }
 
@@ -127,9 +130,7 @@ final class SessionImages {
             ImageBuild.run(
                 tools.engine(),
                 tools.images(),
-                name,
-                build,
-                platform,
+                new ImageBuild.Request(name, build, platform, secrets),
                 line -> progress.latest = line));
       }
     } else if (present.isPresent()) {

@@ -10,17 +10,20 @@ A frame consists of a type (one byte), a channel (four bytes), a length (four by
 from __future__ import annotations
 
 import _socket as socket  # The module socket takes 100 ms to import if an image has no bytecode.
+import _thread
 import errno
 import fcntl
 import os
 import select
 import struct
 import sys
+import time
 
 REQUEST, ANSWER, FAILURE, CONNECT, ACCEPTED, DATA, END, RESET, CREDIT, PACKET = range(10)
 HEADER = struct.Struct("!BII")
 WINDOW = 256 * 1024  # The number of bytes that a stream may send before it needs more credit.
 CHUNK = 64 * 1024
+LOOKUP_SECONDS = 2
 TUN_NAME = b"faults0"
 NEW_ROUTE, DELETE_ROUTE, NEW_RULE, DELETE_RULE = 24, 25, 32, 33
 INBOUND, OUTBOUND, MAIN, LOCAL = 241, 242, 254, 255  # The numbers of routing tables.
@@ -315,6 +318,30 @@ def list_sockets(protocol: str, *states: str) -> str:
     return "".join(lines)
 
 
+class Lookup:
+    """Resolves a name in a thread, because a silent name server must not stall the traffic."""
+
+    begun: list[Lookup] = []
+
+    def __init__(self, name: str) -> None:
+        self.addresses: list[str] | None = None
+        self.deadline = time.monotonic() + LOOKUP_SECONDS
+        _thread.start_new_thread(self.run, (name,))
+
+    def run(self, name: str) -> None:
+        try:
+            # A name in bytes needs no codec, which a minimal Python may lack.
+            found = socket.getaddrinfo(name.encode(), None, socket.AF_INET)
+            self.addresses = [str(each[4][0]) for each in found]
+        except OSError:
+            self.addresses = []
+
+    def result(self) -> list[str]:
+        while self.addresses is None and time.monotonic() < self.deadline:
+            time.sleep(0.01)
+        return self.addresses or []
+
+
 def erase(folder: str) -> None:
     for parent, folders, files in os.walk(folder, topdown=False):
         for name in files + folders:
@@ -325,7 +352,11 @@ def erase(folder: str) -> None:
 def answer(command: str, *words: str) -> str:
     if command == "sockets":
         return list_sockets(*words)
-    if command == "listen":
+    if command == "resolved":
+        return "\n".join(address for each in Lookup.begun for address in each.result())
+    if command == "resolve":
+        Lookup.begun = [Lookup(name) for name in words]
+    elif command == "listen":
         Listener(*words)
     elif command == "divert":
         Tun.instance = Tun.instance or Tun()

@@ -127,4 +127,16 @@ class EngineDiscoveryTest {
     environment.put("TESTCONTAINERS_HUB_IMAGE_NAME_PREFIX", "variable.example/");
     assertThat(discovery().mirrorPrefix()).isEqualTo("variable.example/");
   }
+
+  @Test
+  void anEmptyConfigVariableCountsAsUnset(@TempDir Path user) throws IOException {
+    Files.writeString(
+        Files.createDirectory(user.resolve(".docker")).resolve("config.json"),
+        "{\"currentContext\":\"builder\"}");
+    Properties settings = new Properties();
+    settings.setProperty("user.home", user.toString());
+
+    assertThatThrownBy(new EngineDiscovery(settings, Map.of("DOCKER_CONFIG", ""))::find)
+        .hasMessageContaining("context 'builder' does not exist in " + user);
+  }
 }

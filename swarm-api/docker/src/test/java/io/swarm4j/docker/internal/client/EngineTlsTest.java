@@ -5,31 +5,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.docker.TlsEngine;
 import io.swarm4j.model.Ip;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.RealTime;
+import io.swarm4j.time.Timer;
+import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.internal.ForwardingLoop;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Date;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLException;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
-import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,39 +36,11 @@ class EngineTlsTest {
   @TempDir Path folder;
 
   private final AtomicInteger requests = new AtomicInteger();
+  private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
   private HttpsServer server;
 
-  /** Writes a self-signed certificate, which serves as the authority and for both sides. */
-  private void issue(String address) throws Exception {
-    KeyPair keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
-    X500Name name = new X500Name("CN=engine");
-    Instant now = Instant.now();
-    Object certificate =
-        new JcaX509v3CertificateBuilder(
-                name,
-                BigInteger.ONE,
-                Date.from(now.minusSeconds(3600)),
-                Date.from(now.plusSeconds(3600)),
-                name,
-                keys.getPublic())
-            .addExtension(
-                Extension.subjectAlternativeName,
-                false,
-                new GeneralNames(new GeneralName(GeneralName.iPAddress, address)))
-            .build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()));
-    write("ca.pem", certificate);
-    write("cert.pem", certificate);
-    write("key.pem", new JcaPKCS8Generator(keys.getPrivate(), null).generate());
-  }
-
-  private void write(String file, Object content) throws IOException {
-    try (JcaPEMWriter out = new JcaPEMWriter(Files.newBufferedWriter(folder.resolve(file)))) {
-      out.writeObject(content);
-    }
-  }
-
   private EngineAddress serve(String certifiedAddress) throws Exception {
-    issue(certifiedAddress);
+    TlsEngine.issue(folder, certifiedAddress);
     server = HttpsServer.create(new InetSocketAddress(Ip.v4(127, 0, 0, 1).toInetAddress(), 0), 0);
     EngineAddress address =
         new EngineAddress(URI.create("tcp://127.0.0.1:" + server.getAddress().getPort()), folder);
@@ -81,6 +50,9 @@ class EngineTlsTest {
         exchange -> {
           try (exchange) {
             requests.incrementAndGet();
+            if (exchange.getRequestURI().getPath().equals("/silent")) {
+              finished.join();
+            }
             exchange.getResponseHeaders().add("Api-Version", "1.44");
             exchange.sendResponseHeaders(200, 2);
             exchange.getResponseBody().write(new byte[] {'{', '}'});
@@ -92,6 +64,7 @@ class EngineTlsTest {
 
   @AfterEach
   void stop() {
+    finished.complete(true);
     server.stop(0);
   }
 
@@ -100,7 +73,7 @@ class EngineTlsTest {
   }
 
   private static void attach(EngineAddress address) throws IOException {
-    HijackedStream.open(address, "/attach", "").close();
+    HijackedStream.upgrade(RawConnection.open(address), "/attach", "").close();
   }
 
   @Test
@@ -119,7 +92,7 @@ class EngineTlsTest {
       throws Exception {
     EngineAddress address = serve(otherAuthority ? "127.0.0.1" : "127.0.0.2");
     if (otherAuthority) {
-      issue("127.0.0.1");
+      TlsEngine.issue(folder, "127.0.0.1");
     }
 
     assertThatThrownBy(() -> call(address)).hasMessageContaining("a certificate for this host");
@@ -135,5 +108,27 @@ class EngineTlsTest {
 
     assertThatThrownBy(() -> call(address)).hasMessageContaining(file + " is missing");
     assertThatThrownBy(() -> attach(address)).hasMessageContaining(file + " is missing");
+  }
+
+  @Test
+  @Timeout(60)
+  void anUpgradeThatGetsNoAnswerTimesOut() throws Exception {
+    VirtualTime time = new VirtualTime(1);
+    Loop timers = time.newLoop("timers");
+    Loop expiring =
+        new ForwardingLoop(timers) {
+          @Override
+          public Timer schedule(Duration delay, Runnable work) {
+            work.run();
+            return Timer.NONE;
+          }
+        };
+    try (EngineConnection engine =
+            EngineConnection.open(serve("127.0.0.1"), Duration.ofMinutes(1));
+        BlockingWork work = new BlockingWork(new RealTime(), "upgrade", expiring)) {
+      assertThatThrownBy(() -> HijackedStream.open(engine, work, "/silent", ""))
+          .isInstanceOf(SocketTimeoutException.class)
+          .hasMessageContaining("has not opened the stream within");
+    }
   }
 }

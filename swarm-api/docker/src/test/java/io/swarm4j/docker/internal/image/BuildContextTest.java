@@ -28,6 +28,8 @@ class BuildContextTest {
         "/target/;./?.md    | src/b.md",
         "src//b.md;../a.md  | a.md target/app.jar target/x.txt",
         "src/./../target/.  | a.md src/b.md",
+        "[[a].md;*/[^a&&].* | target/app.jar",
+        "[\\]a].md;[\\w]rc | src/b.md target/app.jar target/x.txt",
         "*;!target/*.jar    | target/app.jar",
         "**;!src;src/[a-c]* | ''"
       })

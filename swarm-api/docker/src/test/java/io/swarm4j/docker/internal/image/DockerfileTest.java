@@ -18,12 +18,16 @@ class DockerfileTest {
         "RUN --mount=type=cache,target=/root/.m2 mvn package",
         "copy --chown=1 --chmod=755 run /",
         "COPY --link --from=build /app /app",
-        "RUN <<EOF",
-        "ARG TARGETARCH",
+        "RUN <<EOF\ntrue\nEOF",
+        "RUN cat <<END > /file\n# text\nEND",
+        "RUN true && \\\n  # comment\n  cat > /file <<-'END'\n\tEND",
+        "RUN \\\n  --mount=type=secret,id=a true",
+        "ARG TARGETARCH\nRUN echo $TARGETARCH",
+        "ARG A TARGETOS\nCOPY app-${TARGETOS} /",
         "FROM --platform=$BUILDPLATFORM base"
       })
   void theSyntaxOfBuildKitIsRecognized(String line) {
-    assertThat(new Dockerfile("FROM base\n" + line + "\n").needsBuildKit()).isTrue();
+    assertThat(new Dockerfile("FROM base\n" + line + "\n").buildKitSyntax(Map.of())).isPresent();
   }
 
   @ParameterizedTest
@@ -33,11 +37,15 @@ class DockerfileTest {
         "# RUN --mount=type=cache",
         "RUN mvn --batch-mode package",
         "COPY --from=build --chown=1 /app /app",
-        "ARG TARGETARCH=amd64",
+        "ARG TARGETARCH=amd64\nRUN echo $TARGETARCH",
+        "ARG BUILDOS\nRUN echo $BUILDOS",
+        "RUN echo $((1 << 2))",
         "FROM --platform=linux/amd64 base"
       })
   void theClassicBuilderKeepsWhatItCanBuild(String line) {
-    assertThat(new Dockerfile("FROM base\n" + line + "\n").needsBuildKit()).isFalse();
+    assertThat(
+            new Dockerfile("FROM base\n" + line + "\n").buildKitSyntax(Map.of("BUILDOS", "linux")))
+        .isEmpty();
   }
 
   @Test

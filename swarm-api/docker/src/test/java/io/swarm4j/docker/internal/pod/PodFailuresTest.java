@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.Swarm;
+import io.swarm4j.agent.Container;
 import io.swarm4j.docker.EngineProxy;
 import io.swarm4j.docker.EngineProxy.Fate;
 import io.swarm4j.docker.Polling;
@@ -26,6 +27,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -168,5 +171,47 @@ class PodFailuresTest {
     host.docker("kill", first);
 
     Polling.until("a new front", () -> !List.of("", first).contains(helperOf("app")));
+  }
+
+  @Test
+  void brokenCallsNeitherEndAContainerNorKeepItAlive() throws Exception {
+    Container container =
+        resources
+            .own(TestPods.open(proxy.address(), LIMIT, image))
+            .create(null, null, null)
+            .create(TestTask.of(sleeper().task().container()).context());
+    container.prepare().toCompletableFuture().get();
+    Map<String, Queue<Fate>> fates =
+        Map.of(
+            "/start", new ConcurrentLinkedQueue<>(List.of(Fate.CUT_BEFORE, Fate.LOSE_ANSWER)),
+            "/wait",
+                new ConcurrentLinkedQueue<>(
+                    List.of(
+                        Fate.CUT_BEFORE,
+                        new Fate.Empty(),
+                        new Fate.Refuse("busy"),
+                        new Fate.CutAfter(20),
+                        Fate.PASS)),
+            "/json",
+                new ConcurrentLinkedQueue<>(List.of(new Fate.Refuse("busy"), Fate.HALVE_ANSWER)),
+            "/kill",
+                new ConcurrentLinkedQueue<>(
+                    List.of(Fate.CUT_BEFORE, Fate.CUT_BEFORE, Fate.CUT_BEFORE)));
+    String id = host.docker("ps", "-lq", "--no-trunc");
+    proxy.rule(
+        request ->
+            fates.keySet().stream()
+                .filter(path -> request.contains(id + path))
+                .findAny()
+                .map(path -> fates.get(path).poll())
+                .orElse(Fate.PASS));
+
+    container.start().toCompletableFuture().get();
+    Polling.until("the last wait", fates.get("/wait")::isEmpty);
+    assertThat(container.exit().toCompletableFuture()).isNotDone();
+
+    container.stop(Duration.ZERO).toCompletableFuture().get();
+    assertThat(container.exit().toCompletableFuture().get().code()).isEqualTo(137);
+    assertThat(fates.values()).allMatch(Queue::isEmpty);
   }
 }

@@ -1,0 +1,92 @@
+package io.swarm4j.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.agent.HealthCallback;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.docker.DockerRuntimeContractTest;
+import io.swarm4j.docker.TlsEngine;
+import io.swarm4j.docker.internal.pod.TestPods;
+import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.time.Time;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Runs the runtime contract tests for the containers of tests, over TLS, and weekly over the
+ * socket. This class is in the contract's package in order to replace the tests whose subject
+ * differs.
+ */
+@Tag("integration")
+class PodRuntimeContractTest extends RuntimeContract {
+  @RegisterExtension static final TlsEngine ENGINE = new TlsEngine();
+
+  private static ContainerRuntimes runtimes;
+
+  @BeforeAll
+  static void openSession() {
+    runtimes =
+        TestPods.open(
+            Repetitions.of(ENGINE.overTls(), ENGINE.overSocket()),
+            Duration.ofMinutes(1),
+            ENGINE.helperImage());
+  }
+
+  @AfterAll
+  static void closeSession() {
+    if (runtimes != null) {
+      runtimes.close();
+    }
+  }
+
+  @Override
+  protected Runtime open(Time time, Path dir, Map<String, HealthCallback> callbacks) {
+    return runtimes.create(null, time, null);
+  }
+
+  @Override
+  protected ContainerSpec program(TestProgram program, String... args) {
+    return ContainerSpec.of("swarm4j/base")
+        .withCommand(DockerRuntimeContractTest.command(program))
+        .withArgs(List.of(args));
+  }
+
+  /** The task reports no process id, because the engine may be on another machine. */
+  @Test
+  @Override
+  void runningTaskHasAnIdentityAndAProcess() throws Exception {
+    ContainerStatus status = await(create(TestProgram.SLEEPER).start());
+
+    assertThat(status.id()).isNotBlank();
+    assertThat(status.pid()).isZero();
+  }
+
+  /** A test cannot register callbacks for its containers. */
+  @Test
+  @Override
+  void callbackProbesAskTheEmbeddingProgram() throws Exception {
+    assertThat(
+            await(
+                    ready(TestProgram.SLEEPER)
+                        .probe(new Probe.Callback("good"), Duration.ofMinutes(1)))
+                .output())
+        .contains("no health callback is registered");
+  }
+
+  /** A test cannot lower the size at which the log is rotated. */
+  @Test
+  @Override
+  void keptOutputIsBoundedAndTheLastOfItStays() throws Exception {
+    assertThat(run(TestTask.of(program(TestProgram.FLOOD, "5000")))).hasSize(5000);
+  }
+}
