@@ -40,7 +40,6 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node.NodeRole;
-import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.UsageReport;
 import io.swarm4j.scheduler.PlacementOptions;
@@ -843,7 +842,7 @@ public final class Swarm implements AutoCloseable {
     private final List<NodeOptions> extraNodes = new ArrayList<>();
     private final JvmImages.Builder images = JvmImages.builder();
     private final ProgramImages programs = new ProgramImages();
-    private @Nullable List<ServiceSpec> containers;
+    private @Nullable List<Stack> containers;
     private @Nullable RuntimeFactory runtime;
     private final Map<String, RuntimeFactory> runtimeOf = new LinkedHashMap<>();
     private final List<RuntimeFactory> addedRuntimes = new ArrayList<>();
@@ -992,10 +991,9 @@ public final class Swarm implements AutoCloseable {
      * @since 0.6.0
      */
     public Builder containers(Stack... stacks) {
-      List<ServiceSpec> services =
-          new ArrayList<>(Objects.requireNonNullElse(containers, List.of()));
-      Arrays.stream(stacks).forEach(stack -> services.addAll(stack.services()));
-      containers = services;
+      List<Stack> all = new ArrayList<>(Objects.requireNonNullElse(containers, List.of()));
+      all.addAll(Arrays.asList(stacks));
+      containers = all;
       return this;
     }
 
