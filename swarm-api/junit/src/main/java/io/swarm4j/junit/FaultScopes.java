@@ -92,6 +92,10 @@ final class FaultScopes {
     return turn != null && turn.scope().equals(scope);
   }
 
+  synchronized boolean isTurnOfThisThread() {
+    return turn != null && turn.thread().equals(Thread.currentThread());
+  }
+
   synchronized void leave() {
     assignFaults();
     turn = null;

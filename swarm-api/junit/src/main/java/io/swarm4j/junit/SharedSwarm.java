@@ -111,6 +111,9 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
    * extensions.
    */
   void admit(ExtensionContext type) {
+    if (scopes.isTurnOfThisThread()) {
+      return; // Another extension resolves a parameter within an intercepted call.
+    }
     try {
       scopes.enter(type.getUniqueId(), false);
     } catch (InterruptedException stop) {
