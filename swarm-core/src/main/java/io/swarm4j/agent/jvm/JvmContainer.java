@@ -175,7 +175,8 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
             threadName,
             new TaskCode(entryPoints),
             context.service().isFenced(),
-            alive -> runtime.remainingThreads().report(context.service().name(), alive));
+            (own, others) ->
+                runtime.remainingThreads().report(context.service().name(), own, others));
     LiveTask started =
         new LiveTask(
             context,

@@ -8,6 +8,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
+import io.swarm4j.agent.internal.StopState;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * task's resources, interrupts its threads, and makes {@link #stopping} and {@link #awaitStop}
  * throw an {@link ExitSignal}.
  */
-final class LiveTask implements JvmTask {
+final class LiveTask implements JvmTask, StopState {
   private static final Logger LOG = LoggerFactory.getLogger(LiveTask.class);
   private static final int TERMINATED = 143;
   private static final int KILLED = 137;
@@ -463,6 +464,13 @@ final class LiveTask implements JvmTask {
   public boolean stopping() {
     synchronized (lock) {
       unwindIfKilled();
+      return mustEnd();
+    }
+  }
+
+  @Override
+  public boolean mustEnd() {
+    synchronized (lock) {
       return stopping || !leaseHeld.getAsBoolean();
     }
   }
@@ -489,6 +497,14 @@ final class LiveTask implements JvmTask {
   @Override
   public void awaitStop() throws InterruptedException {
     synchronized (lock) {
+      awaitMustEnd();
+      unwindIfKilled();
+    }
+  }
+
+  @Override
+  public void awaitMustEnd() throws InterruptedException {
+    synchronized (lock) {
       boolean isMain = Thread.currentThread() == main;
       awaitsStop |= isMain;
       try {
@@ -506,7 +522,6 @@ final class LiveTask implements JvmTask {
           throw interrupted;
         }
       }
-      unwindIfKilled();
     }
   }
 

@@ -16,13 +16,21 @@ final class RemainingThreads {
 
   private final Set<String> reported = new HashSet<>();
 
-  synchronized void report(String service, List<Thread> threads) {
+  /** Reports the threads of the executors that the task has created, and all other threads. */
+  synchronized void report(String service, List<Thread> ofOwnExecutors, List<Thread> others) {
     if (reported.size() > MAX_REMEMBERED) {
       reported.clear();
     }
-    List<String> names = threads.stream().map(Thread::getName).toList();
-    if (reported.addAll(
-        names.stream().map(name -> service + "/" + name.replaceAll("\\d+", "")).toList())) {
+    List<String> own = ofOwnExecutors.stream().map(Thread::getName).toList();
+    if (isNew(service, own)) {
+      LOG.warn(
+          "an executor that {} has created outlives its lease with the threads {};"
+              + " pass the executor to task().own, so that its work ends before a successor starts",
+          service,
+          own);
+    }
+    List<String> names = others.stream().map(Thread::getName).toList();
+    if (isNew(service, names)) {
       LOG.warn(
           "a task of {} has ended, and the threads {} that were started during the task keep"
               + " running. If they belong to the application or a library, nothing needs to be"
@@ -31,5 +39,10 @@ final class RemainingThreads {
           service,
           names);
     }
+  }
+
+  private boolean isNew(String service, List<String> names) {
+    return reported.addAll(
+        names.stream().map(name -> service + "/" + name.replaceAll("\\d+", "")).toList());
   }
 }

@@ -4,6 +4,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Time;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * Tracks the threads of a task through a dedicated thread group. The group contains the threads
@@ -33,7 +34,7 @@ final class TaskThreads {
 
   private final ThreadFactory factory;
   private final ThreadOwnership ownership;
-  private final Consumer<List<Thread>> remaining;
+  private final BiConsumer<List<Thread>, List<Thread>> remaining;
   private final Set<Thread> spawned = new LinkedHashSet<>();
 
   /** The spawned threads that have finished their work and are about to terminate. */
@@ -51,10 +52,15 @@ final class TaskThreads {
    * Creates an empty thread group for a task.
    *
    * @param name the name for the threads that the task spawns
-   * @param remaining receives the threads that outlive the task
+   * @param remaining receives the threads that outlive the task, first those of its own executors
+   *     and then the others
    */
   TaskThreads(
-      Time time, String name, TaskCode code, boolean fenced, Consumer<List<Thread>> remaining) {
+      Time time,
+      String name,
+      TaskCode code,
+      boolean fenced,
+      BiConsumer<List<Thread>, List<Thread>> remaining) {
     this.factory = time.newThreads(name, group);
     this.ownership = new ThreadOwnership(code, fenced, () -> threadsOf(group));
     this.remaining = remaining;
@@ -67,8 +73,16 @@ final class TaskThreads {
    *     ending
    * @param idle the remaining threads, apart from those that the whole JVM shares
    * @param claimed the subset of {@code working} that was not started through {@link #spawn}
+   * @param unexamined the subset of {@code working} that has appeared during the snapshot. These
+   *     threads may be shared, and must not be interrupted yet
+   * @param calm whether all working threads are executors or timers that wait for work
    */
-  record Snapshot(List<Thread> working, List<Thread> idle, List<Thread> claimed) {}
+  record Snapshot(
+      List<Thread> working,
+      List<Thread> idle,
+      List<Thread> claimed,
+      List<Thread> unexamined,
+      boolean calm) {}
 
   /** Starts a thread that belongs to the task. */
   synchronized Thread spawn(Runnable work) {
@@ -99,7 +113,7 @@ final class TaskThreads {
     Thread current = Thread.currentThread();
     return group.parentOf(current.getThreadGroup())
         && !ThreadOwnership.isSharedByJvm(current)
-        && (isSpawned(current) || !ownership.mayBeShared(current));
+        && (isSpawned(current) || !ownership.mayShareCurrentThread());
   }
 
   private synchronized boolean isSpawned(Thread thread) {
@@ -113,7 +127,27 @@ final class TaskThreads {
 
   /** Reports the threads that are still alive when the task has ended. */
   void reportRemaining(List<Thread> alive) {
-    remaining.accept(alive.stream().filter(ownership::deservesWarning).toList());
+    List<Thread> own = alive.stream().filter(ownership::isOfOwnExecutor).toList();
+    remaining.accept(
+        own,
+        alive.stream()
+            .filter(each -> !own.contains(each) && ownership.deservesWarning(each))
+            .toList());
+  }
+
+  /** Reports the executors that keep the task from ending, because nothing shuts them down. */
+  void reportOwnExecutors(List<Thread> waiting) {
+    remaining.accept(waiting.stream().filter(ownership::isOfOwnExecutor).toList(), List.of());
+  }
+
+  /** Returns the spawned threads that have not finished their work. */
+  synchronized List<Thread> spawned() {
+    return List.copyOf(spawned);
+  }
+
+  /** Returns the threads of which only a stack dump can tell whether they work for the task. */
+  synchronized List<Thread> candidates() {
+    return unspawnedThreads().stream().filter(ownership::mayWorkForTheTask).toList();
   }
 
   /**
@@ -121,6 +155,7 @@ final class TaskThreads {
    * threads that keep the task from ending from those that are idle.
    */
   Snapshot snapshot() {
+    Map<Long, ThreadInfo> dumps = StackDumps.SHARED.of(candidates());
     List<Thread> working;
     List<Thread> others;
     synchronized (this) {
@@ -129,15 +164,25 @@ final class TaskThreads {
     }
     List<Thread> idle = new ArrayList<>();
     List<Thread> claimed = new ArrayList<>();
+    List<Thread> unexamined = new ArrayList<>();
+    boolean calm = working.isEmpty();
     for (Thread thread : others) {
-      if (ownership.worksForTheTask(thread)) {
+      ThreadInfo dump = dumps.get(thread.getId());
+      if (!ownership.mayWorkForTheTask(thread)) {
+        idle.add(thread);
+      } else if (dump == null) {
+        unexamined.add(thread);
+        calm = false;
+      } else if (ownership.worksForTheTask(thread, dump)) {
         claimed.add(thread);
-      } else if (thread.isAlive()) {
+        calm &= ThreadOwnership.waitsForWork(dump.getStackTrace());
+      } else {
         idle.add(thread);
       }
     }
     working.addAll(claimed);
-    return new Snapshot(working, idle, claimed);
+    working.addAll(unexamined);
+    return new Snapshot(working, idle, claimed, unexamined, calm);
   }
 
   /**
@@ -192,7 +237,8 @@ final class TaskThreads {
     for (AbandonedTask left : abandoned) {
       if (left.task().serviceId().equals(task.serviceId())
           && left.task().slot().equals(task.slot())
-          && !left.threads().snapshot().working().isEmpty()) {
+          && (!left.threads().spawned().isEmpty()
+              || !left.threads().snapshot().working().isEmpty())) {
         return Optional.of(left.task().id());
       }
     }

@@ -3,16 +3,19 @@ package io.swarm4j.agent.jvm;
 import io.swarm4j.agent.jvm.TaskThreads.Snapshot;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.MonotonicTime;
+import java.lang.management.ThreadInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,6 +127,12 @@ final class Teardown {
       closing.join(killed ? SETTLING.toMillis() : TIMEOUT.toMillis());
     }
     Set<Thread> interrupted = new HashSet<>();
+    for (Thread thread : threads.spawned()) {
+      if (!isCleanupThread(thread) && interrupted.add(thread)) {
+        thread.interrupt();
+      }
+    }
+    awaitPromptEnd();
     List<Thread> told = null;
     MonotonicTime calmSince = null;
     for (long pause = 2; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
@@ -134,8 +143,7 @@ final class Teardown {
         return;
       }
       boolean late = hasPassed(begin, TIMEOUT);
-      boolean calm =
-          executors.isEmpty() && working.stream().allMatch(ThreadOwnership::waitsForWork);
+      boolean calm = executors.isEmpty() && census.calm();
       calmSince = !calm ? null : calmSince == null ? MonotonicTime.now(time) : calmSince;
       boolean settled = hasPassed(calmSince, SETTLING);
       if ((settled || late) && runHooks()) {
@@ -146,11 +154,11 @@ final class Teardown {
       } else if (settled && working.isEmpty()) {
         threads.reportRemaining(census.idle());
         return;
-      } else if (late && !(working.isEmpty() && executors.isEmpty()) && !working.equals(told)) {
-        told = working;
-        lingering.accept(describe(working, executors));
       }
       for (Thread thread : working) {
+        if (census.unexamined().contains(thread)) {
+          continue;
+        }
         if (!interrupted.contains(thread) && census.claimed().contains(thread)) {
           LOG.warn(
               "task={} is fenced, so the thread \"{}\" that it has started is interrupted when the"
@@ -163,7 +171,33 @@ final class Teardown {
           thread.interrupt();
         }
       }
+      if (late && calm) {
+        threads.reportOwnExecutors(working);
+      }
+      if (late
+          && !(working.isEmpty() && executors.isEmpty())
+          && !working.equals(told)
+          && StackDumps.SHARED.tryReport()) {
+        told = working;
+        String description = describe(working, executors);
+        if (!description.isEmpty()) {
+          lingering.accept(description);
+        }
+      }
       await(census, executors, pause);
+    }
+  }
+
+  /**
+   * Gives the threads that the task has created a moment to end on their own, which saves their
+   * stack dump. A killed task may have lost its lease, so its threads are examined at once.
+   */
+  private void awaitPromptEnd() throws InterruptedException {
+    MonotonicTime begin = MonotonicTime.now(time);
+    for (Thread thread : threads.candidates()) {
+      if (!killed && !hasPassed(begin, SETTLING)) {
+        thread.join(SETTLING.toMillis());
+      }
     }
   }
 
@@ -200,7 +234,12 @@ final class Teardown {
 
   private static String describe(List<Thread> working, List<ExecutorService> executors) {
     List<String> parts = new ArrayList<>();
-    working.stream().limit(MAX_THREADS).map(Teardown::describe).forEach(parts::add);
+    List<Thread> shown = working.stream().limit(MAX_THREADS).toList();
+    Map<Long, ThreadInfo> dumps = StackDumps.SHARED.of(shown);
+    shown.stream()
+        .flatMap(thread -> Stream.ofNullable(dumps.get(thread.getId())))
+        .map(Teardown::describe)
+        .forEach(parts::add);
     if (working.size() > MAX_THREADS) {
       parts.add((working.size() - MAX_THREADS) + " more threads have not ended");
     } else if (working.isEmpty()) {
@@ -209,12 +248,13 @@ final class Teardown {
     return String.join("; ", parts);
   }
 
-  private static String describe(Thread thread) {
+  private static String describe(ThreadInfo thread) {
+    StackTraceElement[] stack = thread.getStackTrace();
     String remedy =
-        ThreadOwnership.waitsForWork(thread)
+        ThreadOwnership.waitsForWork(stack)
             ? " (if only this task uses it, pass its executor to JvmTask.own, or cancel its timer)"
             : "";
-    StackTraceElement[] stack = thread.getStackTrace();
+
     // A blocked thread's top frames are mostly JDK code, so show the frames around the first caller
     // outside the JDK.
     int caller = 0;
@@ -223,7 +263,7 @@ final class Teardown {
     }
     int from = caller == stack.length ? 0 : Math.max(0, caller - MAX_FRAMES / 2);
     return "thread \""
-        + thread.getName()
+        + thread.getThreadName()
         + "\" has not ended"
         + remedy
         + Arrays.stream(stack, from, Math.min(stack.length, from + MAX_FRAMES))

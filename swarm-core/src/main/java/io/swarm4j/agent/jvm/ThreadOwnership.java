@@ -1,5 +1,7 @@
 package io.swarm4j.agent.jvm;
 
+import io.swarm4j.agent.jvm.ThreadCreations.Purpose;
+import java.lang.management.ThreadInfo;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -57,20 +59,35 @@ final class ThreadOwnership {
     released = true;
   }
 
-  /** Checks whether a thread of a fenced task's group may serve others than the task. */
-  boolean mayBeShared(Thread thread) {
-    return fenced
-        && switch (creations.purposeOf(thread)) {
-          case POSSIBLY_SHARED -> true;
-          case OWN_POOL -> false;
-          // Other callers can add workers to a pool in the task's group, which leaves no record.
-          case OWN_THREAD -> has(thread.getStackTrace(), POOL, "runWorker");
-        };
+  /** Checks whether the calling thread, which is in the task's group, may serve others too. */
+  boolean mayShareCurrentThread() {
+    Thread current = Thread.currentThread();
+    // A thread reads its own stack without pausing the JVM.
+    return fenced && mayBeShared(creations.purposeOf(current), current.getStackTrace());
+  }
+
+  private static boolean mayBeShared(Purpose purpose, StackTraceElement[] stack) {
+    return switch (purpose) {
+      case POSSIBLY_SHARED -> true;
+      case OWN_POOL -> false;
+      // Other callers can add workers to a pool in the task's group, which leaves no record.
+      case OWN_THREAD -> has(stack, POOL, "runWorker");
+    };
+  }
+
+  /** Checks whether a thread belongs to an executor that the code of a fenced task has created. */
+  boolean isOfOwnExecutor(Thread thread) {
+    return fenced && creations.purposeOf(thread) == Purpose.OWN_POOL;
   }
 
   /** Checks whether the user should learn that a thread outlives the task. */
   boolean deservesWarning(Thread thread) {
-    return !released && (!thread.isDaemon() || mayBeShared(thread));
+    return !released && (fenced || !thread.isDaemon());
+  }
+
+  /** Checks whether a thread can work for the task, so that its stack has to be examined. */
+  boolean mayWorkForTheTask(Thread thread) {
+    return fenced && !released && creations.purposeOf(thread) != Purpose.POSSIBLY_SHARED;
   }
 
   /** Checks whether a thread is shared by the whole JVM, and therefore never belongs to a task. */
@@ -79,19 +96,18 @@ final class ThreadOwnership {
   }
 
   /**
-   * Checks whether a thread is doing work for the task, or is waiting to run scheduled work. This
-   * matters only for a task that must never run at the same time as its replacement. For any other
-   * task, this method always returns false.
+   * Checks whether a thread is doing work for the task, or is waiting to run scheduled work. The
+   * thread must have passed {@link #mayWorkForTheTask}.
    */
-  boolean worksForTheTask(Thread thread) {
-    if (!fenced || released || mayBeShared(thread)) {
+  boolean worksForTheTask(Thread thread, ThreadInfo dump) {
+    StackTraceElement[] stack = dump.getStackTrace();
+    if (mayBeShared(creations.purposeOf(thread), stack)) {
       return false;
     }
-    StackTraceElement[] stack = thread.getStackTrace();
     if (thread.isDaemon() && !UNNAMED.matcher(thread.getName()).matches()) {
       return Arrays.stream(stack).anyMatch(frame -> code.contains(frame.getClassName()));
     }
-    Thread.State state = thread.getState();
+    Thread.State state = dump.getThreadState();
     if (has(stack, DELAYS, "take") || waitsInTimer(stack)) {
       // Counts a timer or scheduled executor thread as working unless it waits without a timeout. A
       // wait with a timeout means that work is scheduled.
@@ -104,8 +120,7 @@ final class ThreadOwnership {
    * Checks whether a thread is an executor or timer thread that is waiting for work. An interrupt
    * does not end such a thread.
    */
-  static boolean waitsForWork(Thread thread) {
-    StackTraceElement[] stack = thread.getStackTrace();
+  static boolean waitsForWork(StackTraceElement[] stack) {
     return has(stack, POOL, "getTask") || waitsInTimer(stack);
   }
 

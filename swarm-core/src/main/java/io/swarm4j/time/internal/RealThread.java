@@ -1,6 +1,7 @@
 package io.swarm4j.time.internal;
 
 import io.swarm4j.time.Time;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A daemon thread that knows the {@link Time} that has created it. Each swarm and node has its own
@@ -31,5 +32,17 @@ public final class RealThread extends Thread {
   /** Consumes and returns the next thread id of the JVM, without starting a thread. */
   public static long drawId() {
     return new Thread(null, null, "unstarted", 0, false).getId();
+  }
+
+  /** Blocks the calling thread until a moment of real time. An interrupt is kept for later. */
+  public static void sleepUntil(Time time, MonotonicTime end) {
+    boolean interrupted = false;
+    while (end.isAfter(MonotonicTime.now(time))) {
+      LockSupport.parkNanos(MonotonicTime.now(time).until(end).toNanos());
+      interrupted |= Thread.interrupted();
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -538,4 +538,18 @@ class TaskThreadsTest {
     plain.join();
     assertThat(await(container.usage()).cpuNanos()).isGreaterThanOrEqualTo(2 * nanos);
   }
+
+  @ParameterizedTest
+  @EnumSource(End.class)
+  void aTaskWhoseSpawnedThreadsEndPromptlyNeedsNoStackDump(End end) throws Exception {
+    long before = StackDumps.SHARED.count();
+    long begin = time.nanoTime();
+
+    await(run(task -> startWorker(task, Start.SPAWN), end).exit());
+
+    // On a stalled machine, the task counts as lingering after a second, and is then described.
+    if (time.nanoTime() - begin < SECONDS.toNanos(1)) {
+      assertThat(StackDumps.SHARED.count()).isEqualTo(before);
+    }
+  }
 }

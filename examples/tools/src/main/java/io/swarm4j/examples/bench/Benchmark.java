@@ -34,6 +34,7 @@ enum Benchmark {
   USAGE(UsageBench::run),
   KERNEL(KernelBench::run, Program.NFT, Program.WRK, Program.IPERF, Program.NGINX),
   UPDATE(UpdateBench::run),
+  JVM_UPDATE(JvmUpdateBench::run),
   MOVE(MoveBench::run),
   LOSS(LossBench::run),
   LOSS_DRAIN(LossBench::drainOfMany),
@@ -70,6 +71,7 @@ enum Benchmark {
         || this == MEMBER
         || this == SESSIONS
         || this == USAGE
+        || this == JVM_UPDATE
         || this == LOSS_DRAIN;
   }
 

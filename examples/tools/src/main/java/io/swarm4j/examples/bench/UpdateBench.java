@@ -84,7 +84,7 @@ final class UpdateBench {
   }
 
   /** Returns the CPU time of this process in nanoseconds, or 0 if the JVM does not report it. */
-  private static long cpu() {
+  static long cpu() {
     return ManagementFactory.getOperatingSystemMXBean()
             instanceof com.sun.management.OperatingSystemMXBean system
         ? system.getProcessCpuTime()
