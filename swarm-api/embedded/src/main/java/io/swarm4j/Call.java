@@ -1,6 +1,7 @@
 package io.swarm4j;
 
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -34,6 +35,8 @@ public interface Call extends Lease {
    * <p>Every attempt of one run has the same key. Two runs of one worker have different keys, also
    * after a backup was restored or the worker was removed and declared again. A scheduled run is
    * identified by its due time, so it keeps its key when a restore makes the schedule repeat it.
+   * Runs of different workers can have the same key, so use {@link #uniqueKey} if they write to the
+   * same system.
    *
    * <pre>{@code
    * Map<String, String> payments = new ConcurrentHashMap<>();
@@ -47,6 +50,17 @@ public interface Call extends Lease {
    */
   default String key() {
     return due().map(due -> "due-" + due).orElseGet(() -> "run-" + run());
+  }
+
+  /**
+   * Returns an idempotency key that no run of another worker in this swarm has. It consists of the
+   * worker's name in lower case, a slash and {@link #key}, so it changes if the worker is renamed.
+   *
+   * @return printable ASCII text of at most 128 characters
+   * @since 0.8.0
+   */
+  default String uniqueKey() {
+    return task().name().split("\\.", 2)[0].toLowerCase(Locale.ROOT) + "/" + key();
   }
 
   /**

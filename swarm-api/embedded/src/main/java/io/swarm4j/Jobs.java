@@ -44,7 +44,8 @@ public interface Jobs {
    * @return the run that was started
    * @throws io.swarm4j.model.InvalidSpecException if the service is not a job, if a parameter is
    *     unknown, or if a required parameter is missing
-   * @throws io.swarm4j.model.ConflictException if the job has reached its limit of concurrent runs
+   * @throws io.swarm4j.model.ConflictException if the job has reached its limit of concurrent runs,
+   *     or is a paused worker
    */
   JobRun run(String job, Map<String, String> parameters);
 
@@ -63,10 +64,10 @@ public interface Jobs {
    * Runs a job once, waits for the run to end, and returns its {@linkplain #result result}. You can
    * call this method on any manager.
    *
-   * <p>If the job has reached its limit of concurrent runs, the call waits for its turn, in the
-   * order of arrival at the leader. An interrupted or cancelled call leaves that queue. The call
-   * starts only one run, even if the leader changes or its answer is lost. If the node of the run's
-   * task is lost, the task is repeated on another node.
+   * <p>If the job is paused or has reached its limit of concurrent runs, the call waits for its
+   * turn, in the order of arrival at the leader. An interrupted or cancelled call leaves that
+   * queue. The call starts only one run, even if the leader changes or its answer is lost. If the
+   * node of the run's task is lost, the task is repeated on another node.
    *
    * @param job the id, name or unique id prefix of the job
    * @param parameters the parameters of the run, by name; the values may total 4 KiB and are not
@@ -152,7 +153,8 @@ public interface Jobs {
    * Returns the time of the next scheduled run of a job.
    *
    * @param job the id, name or unique id prefix of the job
-   * @return the time, or empty if the job has no schedule or the schedule has no further due time
+   * @return the time, or empty if the job has no schedule or is paused, or if the schedule has no
+   *     further due time
    */
   Optional<Instant> next(String job);
 

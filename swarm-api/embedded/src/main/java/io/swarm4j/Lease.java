@@ -28,8 +28,8 @@ public interface Lease {
   /**
    * Returns whether the lease is still held, so that the work may continue. This method compares
    * the lease's expiry with the monotonic clock, so it returns false immediately after a process
-   * pause that has outlasted the lease. If the task has been killed, this method throws an {@link
-   * Error}, as {@link JvmTask#stopping} does.
+   * pause that has outlasted the lease. It returns false however the lease has ended, whereas
+   * {@link JvmTask#stopping} throws an {@link Error} after a kill.
    *
    * @return true if the work may continue
    */

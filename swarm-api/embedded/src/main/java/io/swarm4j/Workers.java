@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -121,6 +122,25 @@ public final class Workers implements RuntimeFactory {
     return new Workers(specs, delayed);
   }
 
+  /**
+   * Returns a copy in which a wrapper runs the code of each worker, for example to set up a logging
+   * context. The Spring Boot starter observes runs in this way.
+   *
+   * @param wrapper receives the spec and the code of a worker, and returns code that calls the
+   *     given code with the same task on the same thread
+   * @return the wrapped workers, which have the same {@link #specs}
+   * @since 0.8.0
+   */
+  public Workers wrappedBy(BiFunction<ServiceSpec, JvmImage, JvmImage> wrapper) {
+    Map<String, JvmImage> wrapped = new TreeMap<>(code);
+    for (ServiceSpec spec : specs) {
+      wrapped.computeIfPresent(
+          spec.task().container().image(),
+          (name, image) -> WorkerImages.wrapped(image, wrapper.apply(spec, image)));
+    }
+    return new Workers(specs, wrapped);
+  }
+
   @Override
   public Runtime create(NodeOptions node, Time time, Loop loop) {
     JvmImages.Builder images = JvmImages.builder();
@@ -180,10 +200,15 @@ public final class Workers implements RuntimeFactory {
    */
   public static final class Builder {
     private final Map<String, ServiceSpec> specs = new TreeMap<>();
-    private final Map<String, JvmImage> images = new TreeMap<>();
+    private final Map<String, ImageFactory> images = new TreeMap<>();
     private @Nullable String version;
 
     private Builder() {}
+
+    /** Creates the image of a worker from its final spec. */
+    private interface ImageFactory {
+      JvmImage create(ServiceSpec spec);
+    }
 
     /**
      * Sets the version of the application. While instances of the application declare the same
@@ -219,7 +244,8 @@ public final class Workers implements RuntimeFactory {
      * @throws io.swarm4j.model.InvalidSpecException if the name is invalid or already in use
      */
     public Builder singleton(String name, Code<Lease> code) {
-      return add(WorkerSpecs.singleton(name), WorkerImages.singleton(code));
+      JvmImage image = WorkerImages.singleton(code);
+      return add(WorkerSpecs.singleton(name), spec -> image);
     }
 
     /**
@@ -235,7 +261,8 @@ public final class Workers implements RuntimeFactory {
      *     the count is out of range
      */
     public Builder sharded(String name, int count, Code<Shard> code) {
-      return add(WorkerSpecs.sharded(name, count), WorkerImages.sharded(count, code));
+      JvmImage image = WorkerImages.sharded(count, code);
+      return add(WorkerSpecs.sharded(name, count), spec -> image);
     }
 
     /**
@@ -272,7 +299,9 @@ public final class Workers implements RuntimeFactory {
      *     the schedule is invalid
      */
     public Builder scheduled(String name, String cron, ZoneId zone, Code<Call> code) {
-      return add(WorkerSpecs.scheduled(name, cron, zone), WorkerImages.scheduled(code));
+      Objects.requireNonNull(code, "code");
+      return add(
+          WorkerSpecs.scheduled(name, cron, zone), spec -> WorkerImages.scheduled(spec, code));
     }
 
     /**
@@ -315,7 +344,24 @@ public final class Workers implements RuntimeFactory {
      *     a parameter name is invalid
      */
     public Builder job(String name, List<String> parameters, Function code) {
-      return add(WorkerSpecs.job(name, parameters), WorkerImages.job(code));
+      Objects.requireNonNull(code, "code");
+      return add(WorkerSpecs.job(name, parameters), spec -> WorkerImages.job(spec, code));
+    }
+
+    /**
+     * Lets callers omit a parameter of a job. A new build that adds an optional parameter can still
+     * serve the calls of the old build. By default, all parameters are required.
+     *
+     * @param name the name of a job that has already been added
+     * @param parameter one of the job's parameters
+     * @param defaultValue the value that the code receives if the caller passes none
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if there is no such job or required parameter
+     * @since 0.8.0
+     */
+    public Builder optional(String name, String parameter, String defaultValue) {
+      Objects.requireNonNull(defaultValue, "defaultValue");
+      return customize(name, spec -> WorkerSpecs.withDefault(spec, parameter, defaultValue));
     }
 
     /**
@@ -345,7 +391,7 @@ public final class Workers implements RuntimeFactory {
       return this;
     }
 
-    private Builder add(ServiceSpec spec, JvmImage code) {
+    private Builder add(ServiceSpec spec, ImageFactory code) {
       Check.of("Workers")
           .that(
               !specs.containsKey(key(spec.name())),
@@ -367,9 +413,13 @@ public final class Workers implements RuntimeFactory {
      * {@return an immutable set of the singletons, shards and jobs that have been declared so far}
      */
     public Workers build() {
+      Map<String, JvmImage> code = new TreeMap<>();
+      for (ServiceSpec spec : specs.values()) {
+        String image = spec.task().container().image();
+        code.put(image, Objects.requireNonNull(images.get(image)).create(spec));
+      }
       return new Workers(
-          specs.values().stream().map(spec -> WorkerSpecs.versioned(spec, version)).toList(),
-          images);
+          specs.values().stream().map(spec -> WorkerSpecs.versioned(spec, version)).toList(), code);
     }
   }
 }

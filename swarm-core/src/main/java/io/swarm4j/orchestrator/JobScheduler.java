@@ -9,6 +9,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.Interval;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Timer;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +89,11 @@ public final class JobScheduler implements Reconciler {
         Service present = tx.service(after.id());
         if (present != null) {
           boolean anew = change.before() instanceof Service was && hasScheduleChanged(was, after);
+          if (change.before() instanceof Service was
+              && !skipsMissedRuns(was)
+              && skipsMissedRuns(present)) {
+            present = dropMissedRuns(tx, present);
+          }
           check(tx, anew ? continueFrom(tx, present, tx.now()) : present);
         }
       } else if (change.before() instanceof Service gone && change.after() == null) {
@@ -98,6 +105,40 @@ public final class JobScheduler implements Reconciler {
   private static boolean hasScheduleChanged(Service before, Service after) {
     return !Objects.equals(
         before.spec().effectiveJob().schedule(), after.spec().effectiveJob().schedule());
+  }
+
+  private static boolean skipsMissedRuns(Service worker) {
+    JobSchedule schedule = worker.spec().effectiveJob().schedule();
+    return schedule != null
+        && schedule.missedRuns() == JobSchedule.MissedRuns.SKIP
+        && Interval.delayOf(schedule) == null
+        && WorkerLabels.isWorker(worker.spec());
+  }
+
+  /**
+   * Drops the missed runs of a worker that no node has received yet. After an outage, the leader
+   * queues these runs before a new build can report that it skips them.
+   */
+  private Service dropMissedRuns(Transaction tx, Service worker) {
+    JobSchedule schedule = Objects.requireNonNull(worker.spec().effectiveJob().schedule());
+    Instant now = scheduleTime(tx);
+    Instant last = calendar.last(schedule, now);
+    Predicate<Instant> missed =
+        due -> due.plus(ON_TIME).isBefore(now) || (last != null && due.isBefore(last));
+    JobStatus status = JobWrites.status(tx, worker);
+    List<Instant> waiting = status.waiting().stream().filter(missed.negate()).toList();
+    Service present = tx.put(worker.withJob(status.withSchedule(status.scheduledUpTo(), waiting)));
+    for (JobRun run : status.active()) {
+      boolean received =
+          tx.tasksOf(worker.id()).stream()
+              .anyMatch(task -> task.iteration() == run.iteration() && task.nodeId() != null);
+      if (!received && run.due() != null && missed.test(run.due())) {
+        present =
+            JobWrites.end(
+                tx, present, run, JobRun.State.CANCELLED, "the worker now skips missed runs");
+      }
+    }
+    return present;
   }
 
   private static Service continueFrom(Transaction tx, Service service, Instant time) {
@@ -116,7 +157,7 @@ public final class JobScheduler implements Reconciler {
     Service present = startQueuedRun(tx, service);
     watchDeadlines(tx, present);
     JobSchedule schedule = present.spec().effectiveJob().schedule();
-    if (schedule == null) {
+    if (schedule == null || WorkerLabels.isPaused(present.spec())) {
       return;
     }
     Instant upTo = JobWrites.status(tx, present).scheduledUpTo();
@@ -193,7 +234,10 @@ public final class JobScheduler implements Reconciler {
   private void due(Transaction tx, ServiceId id) {
     Service service = tx.service(id);
     JobSchedule schedule = service == null ? null : service.spec().effectiveJob().schedule();
-    if (service == null || service.isRemoved() || schedule == null) {
+    if (service == null
+        || service.isRemoved()
+        || schedule == null
+        || WorkerLabels.isPaused(service.spec())) {
       return;
     }
     Instant now = ClockSteps.bounds(control, tx).map(Bounds::earliest).orElse(null);

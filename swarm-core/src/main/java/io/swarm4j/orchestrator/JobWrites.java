@@ -33,8 +33,11 @@ public final class JobWrites {
     return status != null ? status : new JobStatus(0, tx.now(), 0, null, List.of(), List.of());
   }
 
-  /** Checks whether the job's concurrency settings allow another run to start now. */
+  /** Checks whether the job is not paused, and its concurrency settings allow another run now. */
   public static boolean mayStart(Service service) {
+    if (WorkerLabels.isPaused(service.spec())) {
+      return false;
+    }
     return service.job() == null
         || service.job().active().size()
             < Math.max(1, service.spec().effectiveJob().concurrentRuns())

@@ -109,6 +109,9 @@ final class NewTasks {
     Service service = present.forSlot(slot);
     NodeId home = LocalData.onlyHome(tx, service.id(), service.spec(), slot);
     NodeId node = home == null ? wanted : home;
+    if (node == null && iteration > 0) {
+      node = CallRoute.of(tx, service, slot, iteration).choose(tx, service, Scheduling.of(control));
+    }
     TaskStatus status =
         new TaskStatus(TaskState.NEW, tx.now(), "created", start.err(), start.held(), null);
     return tx.put(

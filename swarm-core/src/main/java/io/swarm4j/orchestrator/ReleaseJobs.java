@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ReleaseLabels;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
@@ -166,6 +167,9 @@ final class ReleaseJobs {
       if (idle && !job.spec().effectiveJob().required().isEmpty()) {
         return new Progress(
             noted, "job " + job.name() + ", which needs parameters; run it by hand", false);
+      }
+      if (WorkerLabels.isPaused(job.spec())) {
+        return new Progress(noted, "job " + job.name() + ", which is paused", false);
       }
       if (idle && mayStart) {
         JobWrites.start(tx, job, null, Map.of());

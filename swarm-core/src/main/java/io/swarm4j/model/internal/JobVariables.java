@@ -2,6 +2,7 @@ package io.swarm4j.model.internal;
 
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.ServiceSpec;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,34 @@ public final class JobVariables {
    */
   public static final String STARTED = "SWARM_JOB_STARTED";
 
+  /** The run parameter that holds the idempotency key of the run that this run retries. */
+  public static final String KEY = "SWARM_JOB_KEY";
+
+  /** The run parameter that holds the encoded tracing headers of the run's caller. */
+  public static final String TRACE = "SWARM_JOB_TRACE";
+
+  /** The default value of an optional parameter that the code receives as null. */
+  public static final String ABSENT = "swarm4j:absent";
+
   private JobVariables() {}
+
+  /** Returns the parameters that the caller has passed, without those that the swarm has added. */
+  public static Map<String, String> arguments(Map<String, String> parameters) {
+    Map<String, String> given = new TreeMap<>(parameters);
+    List.of(CALL, KEY, TRACE).forEach(given::remove);
+    return given;
+  }
+
+  /** Returns the idempotency key of a run of a declared worker, from the run's variables. */
+  public static String key(Map<String, String> variables) {
+    if (variables.containsKey(DUE)) {
+      return "due-" + variables.get(DUE);
+    } else if (variables.containsKey(CALL)) {
+      return "call-" + variables.get(CALL);
+    }
+    String started = variables.containsKey(STARTED) ? "-" + variables.get(STARTED) : "";
+    return variables.getOrDefault(KEY, "run-" + variables.get(RUN) + started);
+  }
 
   /**
    * Returns the environment variables that a job run adds to its tasks. The values are templates

@@ -36,13 +36,19 @@ public record ScheduleDelay(Duration lag, String cause, List<Task> stuck) {
     }
     List<Task> stuck = tasks.stream().filter(ScheduleDelay::isStuck).toList();
     List<JobRun> active = status.active();
-    if (service.spec().effectiveJob().schedule() == null || active.isEmpty()) {
+    if (service.spec().effectiveJob().schedule() == null
+        || active.isEmpty()
+        || WorkerLabels.isPaused(service.spec())) {
       return new ScheduleDelay(Duration.ZERO, "", stuck);
     }
     JobRun oldest = active.get(active.size() - 1);
     String run = "run " + oldest.iteration();
     boolean begun = tasks.stream().anyMatch(task -> hasBegun(task, oldest));
-    if (!begun && (!stuck.isEmpty() || oldest.startedAt().plus(START_ALLOWANCE).isBefore(now))) {
+    boolean overdue = oldest.startedAt().plus(START_ALLOWANCE).isBefore(now);
+    boolean hasNoNode =
+        tasks.stream().anyMatch(task -> task.isDesiredAlive() && TaskWaits.isUnschedulable(task));
+    if ((!begun && (!stuck.isEmpty() || overdue))
+        || (hasNoNode && (overdue || !status.waiting().isEmpty()))) {
       return new ScheduleDelay(
           since(Objects.requireNonNullElse(oldest.due(), oldest.startedAt()), now),
           run

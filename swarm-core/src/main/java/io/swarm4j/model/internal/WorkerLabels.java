@@ -1,6 +1,9 @@
 package io.swarm4j.model.internal;
 
 import io.swarm4j.model.ServiceSpec;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Defines the labels of the services that run declared workers. A declared worker is a singleton, a
@@ -35,7 +38,21 @@ public final class WorkerLabels {
    */
   public static final String SEEN = KIND + ".seen";
 
+  /** The service label that holds the time at which an operator has paused the worker. */
+  public static final String PAUSED = KIND + ".paused";
+
   private WorkerLabels() {}
+
+  public static boolean isPaused(ServiceSpec spec) {
+    return spec.labels().containsKey(PAUSED) && isWorker(spec);
+  }
+
+  /** Returns a copy of the spec with the label set, or without the label if the value is null. */
+  public static ServiceSpec with(ServiceSpec spec, String label, @Nullable String value) {
+    Map<String, String> labels = new TreeMap<>(spec.labels());
+    labels.compute(label, (key, old) -> value);
+    return spec.withLabels(labels);
+  }
 
   public static boolean isWorker(ServiceSpec spec) {
     return spec.labels().containsKey(KIND);

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,8 +98,7 @@ record Proposal(
           change.before() instanceof Service was && was.job() != null ? was.job().iteration() : 0;
       for (JobRun run : job.job().active()) {
         if (run.iteration() > last) {
-          Map<String, String> given = new TreeMap<>(run.parameters());
-          given.remove(JobVariables.CALL);
+          Map<String, String> given = JobVariables.arguments(run.parameters());
           all.add(new Proposal(caller, scope, JOB_RUN, job.name(), null, new Parameters(given)));
         }
       }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkerCheck {
   private static final List<String> LABELS =
-      List.of(WorkerLabels.KIND, WorkerLabels.DECLARATION, WorkerLabels.SEEN);
+      List.of(WorkerLabels.KIND, WorkerLabels.DECLARATION, WorkerLabels.SEEN, WorkerLabels.PAUSED);
 
   private final Check check = Check.of("ServiceSpec");
   private final ServiceSpec before;
@@ -65,6 +65,8 @@ public final class WorkerCheck {
         part.apply(before)
             + ": "
             + before.name()
-            + " is a declared worker; change its declaration");
+            + (WorkerLabels.isPaused(before)
+                ? " is a paused worker; resume it first"
+                : " is a declared worker; change its declaration"));
   }
 }

@@ -209,7 +209,7 @@ public final class CallQueue implements Reconciler {
       }
       Service job = tx.service(id);
       Ticket ticket = Ticket.decode(stored);
-      if (job != null && accepts(job, ticket, tx.now())) {
+      if (job != null && accepts(tx, job, ticket)) {
         if (!JobWrites.mayStart(job)) {
           return;
         }
@@ -220,13 +220,11 @@ public final class CallQueue implements Reconciler {
     queues.remove(id);
   }
 
-  private static boolean accepts(Service job, Ticket ticket, Instant now) {
-    Map<String, String> given = new TreeMap<>(ticket.parameters());
-    given.remove(JobVariables.CALL);
+  private static boolean accepts(Transaction tx, Service job, Ticket ticket) {
     return !job.isRemoved()
         && job.spec().mode().isJob()
-        && now.isBefore(ticket.deadline())
-        && job.spec().effectiveJob().faults(given).isEmpty();
+        && tx.now().isBefore(ticket.deadline())
+        && CallArguments.faults(tx, job, JobVariables.arguments(ticket.parameters())).isEmpty();
   }
 
   private static void start(StoreTransaction tx, Service job, Ticket ticket) {

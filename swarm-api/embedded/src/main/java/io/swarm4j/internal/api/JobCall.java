@@ -14,11 +14,14 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.JobWrites;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
@@ -39,7 +42,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -74,6 +76,7 @@ final class JobCall {
   private final Loop loop;
   private final String job;
   private final Map<String, String> parameters;
+  private final String trace;
   private final RequestContext context;
   private final MonotonicTime deadline;
   private final CompletableFuture<String> result = new CompletableFuture<>();
@@ -150,6 +153,7 @@ final class JobCall {
     this.loop = host.watches().loop();
     this.job = job;
     this.parameters = parameters;
+    this.trace = host.callContext().trace(job);
     this.deadline = MonotonicTime.now(context.time()).plus(timeout);
     this.submission = new Submission();
   }
@@ -233,9 +237,13 @@ final class JobCall {
       return "the leader has not created the declared job yet; check the leader's log for a"
           + " rejected declaration";
     }
-    Service present = JobsApi.find(tx, job);
+    Service present = JobsApi.findToCall(host, tx, job);
     current.service = present.id();
-    JobsApi.check(present, parameters);
+    if (!CallArguments.faults(tx, present, parameters).isEmpty()
+        && isDeclarationOnItsWay(tx, present)) {
+      return "the leader has not received this member's declaration of the job yet";
+    }
+    CallArguments.check(tx, present, parameters);
     String hindrance = startOrEnqueue(tx, present, current.id);
     if (hindrance.isEmpty()) {
       RequestReceipts.store(tx, current.receipt);
@@ -262,7 +270,7 @@ final class JobCall {
    *     success
    */
   private String startOrEnqueue(Transaction tx, Service present, String id) {
-    Map<String, String> marked = new TreeMap<>(parameters);
+    Map<String, String> marked = CallArguments.traced(tx, present, parameters, trace);
     marked.put(JobVariables.CALL, id);
     boolean queues = CallQueue.isAvailable(tx);
     int waiting = queues ? CallQueue.tickets(tx, present).size() : 0;
@@ -284,9 +292,21 @@ final class JobCall {
    * have received this node's declarations yet.
    */
   private boolean isDeclaredHere() {
+    return ownDeclarations().findAny().isPresent();
+  }
+
+  /** Checks whether this process has a declaration that fits the call, and that no node reports. */
+  private boolean isDeclarationOnItsWay(State state, Service present) {
+    return WorkerLabels.isWorker(present.spec())
+        && ownDeclarations()
+            .filter(own -> own.effectiveJob().faults(parameters).isEmpty())
+            .anyMatch(own -> CallArguments.declarations(state, own).noneMatch(own::equals));
+  }
+
+  private Stream<ServiceSpec> ownDeclarations() {
     return host.options().addedRuntimes().stream()
         .flatMap(runtime -> runtime instanceof Workers own ? own.specs().stream() : Stream.empty())
-        .anyMatch(spec -> spec.name().equalsIgnoreCase(job));
+        .filter(spec -> spec.name().equalsIgnoreCase(job));
   }
 
   private void answered(
@@ -361,7 +381,7 @@ final class JobCall {
       current.step = Step.ACCEPTED;
       current.wasQueued = true;
       current.missedCommits = false;
-      obstacle = JOB_IS_FULL;
+      obstacle = WorkerLabels.isPaused(present.spec()) ? JobsApi.paused(present) : JOB_IS_FULL;
     } else {
       checkWithoutRun(state, changes, current, present);
     }
@@ -398,6 +418,7 @@ final class JobCall {
     String why =
         tasks(state, present, run)
             .filter(task -> run.state() == JobRun.State.FAILED && !task.status().err().isEmpty())
+            .filter(task -> !WorkerLabels.isWorker(present.spec()) || TaskEnds.isOwnFailure(task))
             .max(Comparator.comparingLong(Task::generation))
             .map(task -> task.status().err())
             .orElseGet(() -> JobsApi.withLastError(state, present, run).message());
@@ -408,7 +429,11 @@ final class JobCall {
    * Returns the result of a job run, taken from the first completed task that reported a result.
    */
   static Optional<String> result(State state, Service service, JobRun run) {
-    return tasks(state, service, run)
+    return result(tasks(state, service, run));
+  }
+
+  static Optional<String> result(Stream<Task> tasksOfRun) {
+    return tasksOfRun
         .filter(task -> task.state() == TaskState.COMPLETE)
         .sorted(Comparator.comparing(Task::slot).thenComparingLong(Task::generation))
         .flatMap(task -> Stream.ofNullable(task.status().container()))

@@ -6,7 +6,6 @@ import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
-import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobStatus;
@@ -17,6 +16,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.JobWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -45,7 +45,8 @@ public record JobsApi(Host host) implements Jobs {
 
   @Override
   public CompletionStage<JobRun> runAsync(String job, Map<String, String> parameters) {
-    return host.submit(tx -> start(tx, find(tx, job), parameters));
+    String trace = host.callContext().trace(job);
+    return host.submit(tx -> start(tx, findToCall(host, tx, job), parameters, trace));
   }
 
   /** Returns the total size in bytes of the names and values of a job run's parameters. */
@@ -57,16 +58,37 @@ public record JobsApi(Host host) implements Jobs {
     return (int) Math.min(bytes, Integer.MAX_VALUE / 2);
   }
 
-  static void check(Service service, Map<String, String> parameters) {
-    List<Fault> faults = service.spec().effectiveJob().faults(parameters);
-    if (!faults.isEmpty()) {
-      throw new InvalidSpecException(faults);
+  /** Finds a job, and adds to the error why this process has not declared it. */
+  static Service findToCall(Host host, State state, String job) {
+    String why = state.serviceNamed(job) == null ? host.callContext().whyUndeclared(job) : "";
+    if (!why.isEmpty()) {
+      throw new NotFoundException("service " + job + " not found: " + why);
     }
+    return find(state, job);
   }
 
   public static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
-    check(service, parameters);
-    if (!JobWrites.mayStart(service)) {
+    return start(tx, service, parameters, "");
+  }
+
+  private static JobRun start(
+      Transaction tx, Service service, Map<String, String> parameters, String trace) {
+    CallArguments.check(tx, service, parameters);
+    if (WorkerLabels.isPaused(service.spec())) {
+      throw new ConflictException(paused(service));
+    }
+    return startEvenIfPaused(
+        tx, service, null, CallArguments.traced(tx, service, parameters, trace));
+  }
+
+  static String paused(Service worker) {
+    return "worker " + worker.name() + " is paused; resume it first";
+  }
+
+  static JobRun startEvenIfPaused(
+      Transaction tx, Service service, @Nullable Instant due, Map<String, String> parameters) {
+    if (!JobWrites.mayStart(
+        service.withSpec(WorkerLabels.with(service.spec(), WorkerLabels.PAUSED, null)))) {
       int allowed = service.spec().effectiveJob().concurrentRuns();
       throw new ConflictException(
           "run "
@@ -77,7 +99,7 @@ public record JobsApi(Host host) implements Jobs {
               + (allowed > 1 ? "more than " + allowed : "two")
               + " runs at the same time; wait until it has ended, or cancel it");
     }
-    Service started = JobWrites.start(tx, service, null, parameters);
+    Service started = JobWrites.start(tx, service, due, parameters);
     return Objects.requireNonNull(Objects.requireNonNull(started.job()).latest());
   }
 
@@ -134,7 +156,7 @@ public record JobsApi(Host host) implements Jobs {
     return service;
   }
 
-  private static JobRun run(Service service, int iteration) {
+  static JobRun run(Service service, int iteration) {
     JobRun run = service.job() == null ? null : service.job().run(iteration);
     if (run == null) {
       throw new NotFoundException(
@@ -162,7 +184,7 @@ public record JobsApi(Host host) implements Jobs {
     Service service = find(host.view(), job);
     JobSchedule schedule = service.spec().effectiveJob().schedule();
     JobStatus status = service.job();
-    if (schedule == null) {
+    if (schedule == null || WorkerLabels.isPaused(service.spec())) {
       return Optional.empty();
     }
     return Optional.ofNullable(CronCalendar.nextRun(schedule, status, host.now()));

@@ -24,6 +24,7 @@ import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.model.internal.ScheduleDelay;
 import io.swarm4j.model.internal.StaleImages;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
@@ -267,6 +268,9 @@ public record Convergences(
   }
 
   private String nextRun(Service service) {
+    if (WorkerLabels.isPaused(service.spec())) {
+      return "; the worker is paused";
+    }
     JobSchedule schedule = service.spec().effectiveJob().schedule();
     return schedule == null ? "" : "; " + CronCalendar.describe(schedule, service.job(), now);
   }

@@ -1,8 +1,10 @@
 package io.swarm4j.internal.workers;
 
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.store.internal.WorkerDeclarations;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -31,8 +33,20 @@ final class Candidates {
 
   private final Map<String, Declaration> declared = new LinkedHashMap<>();
   private final Set<String> runnable = new HashSet<>();
+  private final Set<NodeId> nodes = new HashSet<>();
+
+  /** Returns the nodes that declare the worker. */
+  Set<NodeId> nodes() {
+    return nodes;
+  }
+
+  /** Returns the kind of the worker according to the first of its declarations. */
+  String kind() {
+    return WorkerSpecs.kindOf(declared.values().iterator().next().spec());
+  }
 
   void add(Declaration declaration, Node node) {
+    nodes.add(node.id());
     declared.put(declaration.fingerprint(), declaration);
     if (!node.mustBeEmpty()) {
       runnable.add(declaration.image());
@@ -75,9 +89,15 @@ final class Candidates {
     // Keeps the stored spec as long as the application's code declares the same spec as before, so
     // that an operator's changes to the service are not overwritten.
     ServiceSpec spec =
-        present != null && chosen.fingerprint().equals(labels.get(WorkerLabels.DECLARATION))
+        present != null
+                && (chosen.fingerprint().equals(labels.get(WorkerLabels.DECLARATION))
+                    || WorkerDeclarations.isApplied(chosen.spec(), present))
             ? present
-            : WorkerSpecs.labelled(chosen.spec(), WorkerLabels.DECLARATION, chosen.fingerprint());
-    return WorkerSpecs.labelled(spec, WorkerLabels.SEEN, String.join(",", seen));
+            : chosen.spec();
+    spec =
+        WorkerLabels.with(
+            spec, WorkerLabels.VERSION, chosen.spec().labels().get(WorkerLabels.VERSION));
+    spec = WorkerLabels.with(spec, WorkerLabels.DECLARATION, chosen.fingerprint());
+    return WorkerLabels.with(spec, WorkerLabels.SEEN, String.join(",", seen));
   }
 }

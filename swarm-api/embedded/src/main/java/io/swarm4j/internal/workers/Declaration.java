@@ -2,12 +2,11 @@ package io.swarm4j.internal.workers;
 
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.WorkerDeclarations;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,7 +27,6 @@ public record Declaration(ServiceSpec spec, String fingerprint) {
   private static final RecordCodec CODEC = RecordCodec.create();
   private static final Pattern VERSION =
       Pattern.compile("(\\d{1,18}(?:\\.\\d{1,18}){0,9})(?:[-+._][\\w.+-]{0,64})?");
-  private static final int FINGERPRINT_BYTES = 6;
 
   /**
    * Encodes the service spec of a singleton, shard or job, so that a node can report it in {@link
@@ -46,8 +44,7 @@ public record Declaration(ServiceSpec spec, String fingerprint) {
   static Declaration decode(Payload encoded) {
     byte[] bytes = encoded.bytes();
     return new Declaration(
-        CODEC.decode(ServiceSpec.class, bytes),
-        HexFormat.of().formatHex(Sha256.of(bytes), 0, FINGERPRINT_BYTES));
+        CODEC.decode(ServiceSpec.class, bytes), WorkerDeclarations.fingerprint(bytes));
   }
 
   public static boolean isVersion(String text) {

@@ -52,6 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class DeclaredServices implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(DeclaredServices.class);
 
+  private final RenameWarnings renames = new RenameWarnings();
   private Map<Payload, Optional<Declaration>> decoded = Map.of();
   private Map<String, String> refusals = Map.of();
   private Map<NodeId, Absence> absences = new HashMap<>();
@@ -167,6 +168,7 @@ public final class DeclaredServices implements Reconciler {
           }
         });
     refusals = refused;
+    renames.check(declared);
   }
 
   /**
@@ -259,6 +261,7 @@ public final class DeclaredServices implements Reconciler {
               + " exists and is not a worker; remove the service, or rename the worker");
     }
     ServiceSpec spec = candidates.choose(present == null ? null : present.spec());
+    spec = WorkerPauses.inherit(tx, present, spec);
     boolean replaces = present != null && !image(present.spec()).equals(image(spec));
     if (present != null && spec.equals(present.spec())) {
       return;
@@ -293,6 +296,7 @@ public final class DeclaredServices implements Reconciler {
     decoded = Map.of();
     refusals = Map.of();
     absences.clear();
+    renames.check(Map.of());
     inUse = false;
   }
 }

@@ -5,12 +5,15 @@ import io.swarm4j.Lease;
 import io.swarm4j.Shard;
 import io.swarm4j.Workers;
 import io.swarm4j.agent.internal.CodeAdapter;
+import io.swarm4j.agent.internal.StopState;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmTask;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.internal.JobVariables;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -50,17 +53,17 @@ public final class WorkerImages {
     };
   }
 
-  public static JvmImage scheduled(Workers.Code<Call> code) {
+  public static JvmImage scheduled(ServiceSpec spec, Workers.Code<Call> code) {
     Workers.Function silent =
         call -> {
           code.run(call);
           return null;
         };
-    return new Image(CodeAdapter.originOf(code), task -> new TaskCall(task).answer(silent));
+    return new Image(CodeAdapter.originOf(code), task -> new TaskCall(task, spec).answer(silent));
   }
 
-  public static JvmImage job(Workers.Function code) {
-    return new Image(CodeAdapter.originOf(code), task -> new TaskCall(task).answer(code));
+  public static JvmImage job(ServiceSpec spec, Workers.Function code) {
+    return new Image(CodeAdapter.originOf(code), task -> new TaskCall(task, spec).answer(code));
   }
 
   /**
@@ -68,6 +71,18 @@ public final class WorkerImages {
    */
   public static JvmImage after(CountDownLatch gate, JvmImage image) {
     return new Delayed(gate, image);
+  }
+
+  /** Returns an image that runs a wrapper, and whose threads count as those of the wrapped code. */
+  public static JvmImage wrapped(JvmImage code, JvmImage wrapper) {
+    return new Wrapped(CodeAdapter.originOf(code), wrapper);
+  }
+
+  private record Wrapped(Class<?> origin, JvmImage wrapper) implements JvmImage, CodeAdapter {
+    @Override
+    public void run(JvmTask task) throws Exception {
+      wrapper.run(task);
+    }
   }
 
   private record Delayed(CountDownLatch gate, JvmImage image) implements JvmImage, CodeAdapter {
@@ -112,6 +127,10 @@ public final class WorkerImages {
     }
   }
 
+  private static boolean mustEnd(JvmTask task) {
+    return task instanceof StopState state ? state.mustEnd() : task.stopping();
+  }
+
   private static class TaskLease implements Lease {
     private final JvmTask task;
     private final long token;
@@ -128,12 +147,16 @@ public final class WorkerImages {
 
     @Override
     public boolean isHeld() {
-      return !task.stopping();
+      return !mustEnd(task);
     }
 
     @Override
     public void awaitEnd() throws InterruptedException {
-      task.awaitStop();
+      if (task instanceof StopState state) {
+        state.awaitMustEnd();
+      } else {
+        task.awaitStop();
+      }
     }
 
     @Override
@@ -173,8 +196,12 @@ public final class WorkerImages {
     private final CountDownLatch returned = new CountDownLatch(1);
     private volatile boolean stopObserved;
 
-    TaskCall(JvmTask task) {
+    /** This build's defaults. The task has those of the newest build, which can lack some. */
+    private final Map<String, String> defaults;
+
+    TaskCall(JvmTask task, ServiceSpec declared) {
       super(task);
+      this.defaults = declared.effectiveJob().parameters();
     }
 
     void answer(Workers.Function code) throws Exception {
@@ -189,6 +216,7 @@ public final class WorkerImages {
         }
       } finally {
         returned.countDown();
+        ending.countDown();
       }
     }
 
@@ -225,7 +253,14 @@ public final class WorkerImages {
 
     @Override
     public void awaitEnd() throws InterruptedException {
-      ending.await();
+      try {
+        ending.await();
+      } catch (InterruptedException interrupted) {
+        // A kill interrupts the code without running the stop hook.
+        if (isHeld()) {
+          throw interrupted;
+        }
+      }
       stopObserved = true;
     }
 
@@ -236,16 +271,7 @@ public final class WorkerImages {
 
     @Override
     public String key() {
-      if (due().isPresent()) {
-        return Call.super.key();
-      }
-      return task()
-          .env(JobVariables.CALL)
-          .map(id -> "call-" + id)
-          .orElseGet(
-              () ->
-                  Call.super.key()
-                      + task().env(JobVariables.STARTED).map(at -> "-" + at).orElse(""));
+      return JobVariables.key(task().env());
     }
 
     @Override
@@ -257,6 +283,8 @@ public final class WorkerImages {
     public String parameter(String name) {
       return task()
           .env(name)
+          .filter(value -> !value.equals(JobVariables.ABSENT))
+          .or(() -> Optional.ofNullable(defaults.get(name)))
           .orElseThrow(
               () ->
                   new NotFoundException(

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * therefore runs only on a node whose application declares the same kind and number.
  */
 public final class WorkerSpecs {
+  private static final String SHARDS = "shards-";
   private static final int MAX_SHARDS = 1024;
   private static final int CONCURRENT_CALLS = 16;
   private static final int KEPT_CALLS = 32;
@@ -64,7 +66,7 @@ public final class WorkerSpecs {
     Check.of("Workers")
         .that(count >= 1 && count <= MAX_SHARDS, name + ".count", count, "1 to " + MAX_SHARDS)
         .orThrow();
-    return service(name, "shards-" + count, count);
+    return service(name, SHARDS + count, count);
   }
 
   public static ServiceSpec scheduled(String name, String cron, ZoneId zone) {
@@ -184,12 +186,34 @@ public final class WorkerSpecs {
   }
 
   public static ServiceSpec versioned(ServiceSpec spec, @Nullable String version) {
-    return version == null ? spec : labelled(spec, WorkerLabels.VERSION, version);
+    return version == null ? spec : WorkerLabels.with(spec, WorkerLabels.VERSION, version);
   }
 
-  static ServiceSpec labelled(ServiceSpec spec, String label, String value) {
-    Map<String, String> labels = new TreeMap<>(spec.labels());
-    labels.put(label, value);
-    return spec.withLabels(labels);
+  /** Returns {@code singleton}, {@code sharded}, {@code scheduled} or {@code job}. */
+  public static String kindOf(ServiceSpec worker) {
+    String kind = worker.labels().getOrDefault(WorkerLabels.KIND, "");
+    return kind.startsWith(SHARDS) ? "sharded" : kind;
+  }
+
+  /** Returns the number of tasks that a singleton or sharded worker has unless it is paused. */
+  static int declaredReplicas(ServiceSpec worker) {
+    String kind = worker.labels().getOrDefault(WorkerLabels.KIND, "");
+    return kind.startsWith(SHARDS) ? Integer.parseInt(kind.substring(SHARDS.length())) : 1;
+  }
+
+  /** Lets callers omit a parameter of a job, which then has the given value. */
+  public static ServiceSpec withDefault(ServiceSpec job, String parameter, String value) {
+    Set<String> required = new TreeSet<>(job.effectiveJob().required());
+    Map<String, String> defaults = new TreeMap<>(job.effectiveJob().parameters());
+    Check.of("Workers")
+        .that(
+            required.remove(parameter),
+            job.name() + ".parameters",
+            parameter,
+            "one of the job's required parameters " + required)
+        .orThrow();
+    defaults.put(parameter, value);
+    return job.withJob(
+        job.effectiveJob().with(policy -> policy.required(required).parameters(defaults)));
   }
 }

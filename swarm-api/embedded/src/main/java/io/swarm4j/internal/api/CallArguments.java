@@ -1,0 +1,89 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.internal.workers.WorkerPauses;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.store.State;
+import io.swarm4j.store.internal.WorkerDeclarations;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Validates the arguments of a job's run. A declared worker accepts the arguments of every build
+ * that a manager still has, because the leader sends each run to code that understands it.
+ */
+final class CallArguments {
+  private CallArguments() {}
+
+  static void check(State state, Service job, Map<String, String> given) {
+    List<Fault> faults = faults(state, job, given);
+    if (!faults.isEmpty()) {
+      throw new InvalidSpecException(faults);
+    }
+  }
+
+  static List<Fault> faults(State state, Service job, Map<String, String> given) {
+    ServiceSpec spec = job.spec();
+    List<Fault> faults = spec.effectiveJob().faults(given);
+    if (!WorkerLabels.isWorker(spec)) {
+      return faults;
+    }
+    if (!isRouted(state)) {
+      return faults.isEmpty()
+              && !declarations(state, spec)
+                  .allMatch(each -> WorkerDeclarations.understands(each, spec, given))
+          ? List.of(
+              new Fault(
+                  Fault.Code.UNSUPPORTED,
+                  "parameters",
+                  new TreeSet<>(given.keySet()).toString(),
+                  "parameters that all members declare, until all of them run Swarm4J 0.8.0 or later"))
+          : faults;
+    }
+    return faults.isEmpty()
+            || declarations(state, spec)
+                .anyMatch(
+                    each ->
+                        each.effectiveJob().faults(given).isEmpty()
+                            && !WorkerDeclarations.isApplied(each, spec))
+        ? List.of()
+        : faults;
+  }
+
+  /** Checks whether every node that can become the leader routes runs by their arguments. */
+  private static boolean isRouted(State state) {
+    return state.cluster().featureLevel() >= WorkerPauses.LEVEL
+        || managers(state)
+            .allMatch(node -> node.description().featureLevel() >= WorkerPauses.LEVEL);
+  }
+
+  static Stream<ServiceSpec> declarations(State state, ServiceSpec worker) {
+    return managers(state).flatMap(node -> Stream.ofNullable(WorkerDeclarations.of(node, worker)));
+  }
+
+  private static Stream<Node> managers(State state) {
+    return state.nodes().stream().filter(node -> node.role() == Node.NodeRole.MANAGER);
+  }
+
+  /**
+   * Adds the caller's trace to the arguments, if the job is a worker and all managers accept it.
+   */
+  static Map<String, String> traced(
+      State state, Service job, Map<String, String> given, String trace) {
+    Map<String, String> parameters = new TreeMap<>(given);
+    if (!trace.isEmpty()
+        && WorkerLabels.isWorker(job.spec())
+        && state.cluster().featureLevel() >= WorkerPauses.LEVEL) {
+      parameters.put(JobVariables.TRACE, trace);
+    }
+    return parameters;
+  }
+}

@@ -1,0 +1,185 @@
+package io.swarm4j.internal.workers;
+
+import io.swarm4j.Workers;
+import io.swarm4j.internal.admission.CronCalendar;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.internal.Interval;
+import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.orchestrator.Control;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.FeatureGate;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the pauses of declared workers, and applies them to the workers' services on the leader.
+ *
+ * <p>A pause is a record with the worker's name, so it outlasts the worker's service, which a
+ * deployment can replace or remove. The service of a paused worker has the label {@link
+ * WorkerLabels#PAUSED}. A singleton or sharded worker then has no replicas, and a job starts no
+ * runs. Resuming deletes the record, or leaves that to this reconciler if runs must be made up.
+ */
+public final class WorkerPauses implements Reconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
+  private static final String KIND = StoredRecord.RESERVED + "pause";
+  private static final Payload MAKE_UP = Payload.of("make up");
+  private static final int MAX_WAITING = 100;
+
+  /** The feature level from which all managers know pauses, retry keys and routed calls. */
+  public static final int LEVEL = 8;
+
+  /** Raises the swarm to {@link #LEVEL}, or explains why the operation is not possible yet. */
+  public static void requireLevel(Transaction tx, String operation) {
+    if (tx.cluster().featureLevel() < LEVEL) {
+      try {
+        FeatureGate.finishUpgrade(tx);
+      } catch (ConflictException lagging) {
+        throw new ConflictException(
+            operation + " needs Swarm4J 0.8.0 on all members, but " + lagging.getMessage());
+      }
+    }
+  }
+
+  /** Pauses a worker, unless it is paused already. */
+  public static void pause(Transaction tx, String worker) {
+    if (pausedSince(tx, worker) == null) {
+      requireLevel(tx, "pausing worker " + worker);
+      store(tx, worker, Payload.of(tx.now().toString()));
+    }
+  }
+
+  /** Resumes a worker, if it is paused. */
+  public static void resume(Transaction tx, String worker, boolean makeUp) {
+    if (pausedSince(tx, worker) == null) {
+      return;
+    }
+    if (makeUp) {
+      store(tx, worker, MAKE_UP);
+    } else {
+      tx.delete(id(worker));
+    }
+  }
+
+  private static void store(Transaction tx, String worker, Payload value) {
+    StoredRecord old = tx.record(id(worker));
+    StoredRecord next =
+        StoredRecord.of(Scope.DEFAULT, KIND, worker.toLowerCase(Locale.ROOT), value);
+    tx.put(old == null ? next : next.withMeta(old.meta()));
+  }
+
+  private static RecordId id(String worker) {
+    return RecordId.of(Scope.DEFAULT, KIND, worker.toLowerCase(Locale.ROOT));
+  }
+
+  /** Returns when a worker was paused in ISO 8601 format, or null if it is not paused. */
+  public static @Nullable String pausedSince(State state, String worker) {
+    StoredRecord pause = state.record(id(worker));
+    return pause == null || pause.value().equals(MAKE_UP)
+        ? null
+        : new String(pause.value().bytes(), StandardCharsets.UTF_8);
+  }
+
+  /** Transfers a worker's pause to the spec of a new declaration. */
+  static ServiceSpec inherit(State state, @Nullable Service present, ServiceSpec spec) {
+    String since =
+        present == null
+            ? pausedSince(state, spec.name())
+            : present.spec().labels().get(WorkerLabels.PAUSED);
+    return since == null ? spec : withPause(spec, since);
+  }
+
+  private static ServiceSpec withPause(ServiceSpec spec, @Nullable String since) {
+    ServiceSpec marked = WorkerLabels.with(spec, WorkerLabels.PAUSED, since);
+    return spec.mode().isJob()
+        ? marked
+        : marked.withReplicas(since == null ? WorkerSpecs.declaredReplicas(spec) : 0);
+  }
+
+  @Override
+  public void begin(Control control, Transaction tx) {
+    for (Service service : tx.in(Scope.DEFAULT).services()) {
+      if (WorkerLabels.isWorker(service.spec())) {
+        apply(tx, service.name());
+      }
+    }
+  }
+
+  @Override
+  public void reconcile(List<Change> changes, Transaction tx) {
+    for (Change change : changes) {
+      if (change.latest() instanceof StoredRecord pause && pause.kind().equals(KIND)) {
+        apply(tx, pause.name());
+      } else if (change.before() instanceof Service before
+          && change.after() instanceof Service after
+          && WorkerLabels.isPaused(before.spec()) != WorkerLabels.isPaused(after.spec())) {
+        // An automatic rollback can restore the labels of an earlier spec.
+        apply(tx, after.name());
+      }
+    }
+  }
+
+  private static void apply(Transaction tx, String name) {
+    String since = pausedSince(tx, name);
+    boolean makeUp = since == null && tx.record(id(name)) != null;
+    if (makeUp) {
+      tx.delete(id(name));
+    }
+    Service worker = tx.serviceNamed(name);
+    if (worker == null
+        || !WorkerLabels.isWorker(worker.spec())
+        || WorkerLabels.isPaused(worker.spec()) == (since != null)) {
+      return;
+    }
+    LOG.info("worker {} is {}", worker.name(), since == null ? "resumed" : "paused");
+    Service changed =
+        ServiceWrites.update(tx, worker, withPause(worker.spec(), since))
+            .withPreviousVersion(worker.previousVersion());
+    JobSchedule schedule = changed.spec().effectiveJob().schedule();
+    JobStatus status = changed.job();
+    tx.put(
+        since == null && schedule != null && status != null
+            ? changed.withJob(resumed(schedule, status, tx.now(), makeUp))
+            : changed);
+  }
+
+  /** Moves a schedule past the due times of its pause, and queues them if they are made up. */
+  private static JobStatus resumed(
+      JobSchedule schedule, JobStatus status, Instant now, boolean makeUp) {
+    Instant from = status.scheduledUpTo();
+    Instant next = CronCalendar.nextRun(schedule, status, now);
+    if (from == null
+        || next == null
+        || next.isAfter(now)
+        || (makeUp && Interval.delayOf(schedule) != null)) {
+      return status;
+    }
+    List<Instant> waiting = new ArrayList<>(status.waiting());
+    Instant due = makeUp ? CronCalendar.INSTANCE.last(schedule, now) : null;
+    while (due != null && due.isAfter(from) && waiting.size() < MAX_WAITING) {
+      waiting.add(status.waiting().size(), due);
+      due = CronCalendar.INSTANCE.last(schedule, due.minusNanos(1));
+    }
+    return status.withSchedule(now, waiting);
+  }
+
+  @Override
+  public void end() {}
+}
