@@ -27,6 +27,7 @@ import io.swarm4j.internal.api.StacksApi;
 import io.swarm4j.internal.api.TasksApi;
 import io.swarm4j.internal.api.UsageApi;
 import io.swarm4j.internal.api.VolumesApi;
+import io.swarm4j.internal.api.WorkersApi;
 import io.swarm4j.internal.assembly.EmbeddedCluster;
 import io.swarm4j.internal.history.HistoryApi;
 import io.swarm4j.internal.records.ControllerHost;
@@ -262,6 +263,17 @@ public final class Swarm implements AutoCloseable {
   /** {@return the API for starting, awaiting and cancelling the runs of jobs} */
   public Jobs jobs() {
     return new JobsApi(scoped);
+  }
+
+  /**
+   * {@return the API for listing, pausing and resuming declared workers, and for starting,
+   * cancelling and retrying their runs}
+   *
+   * @throws io.swarm4j.model.PermissionDeniedException if this is the swarm of a tenant
+   * @since 0.8.0
+   */
+  public WorkerOperations workers() {
+    return new WorkersApi(engine.requireOperator("declared workers").inDefaultScope());
   }
 
   /** {@return the API for creating, inspecting and removing networks} */

@@ -73,7 +73,9 @@ class ArchitectureTest {
                 Modules.CORE,
                 new String[] {"net.bytebuddy..", "org.slf4j..", "io.swarm4j.programs.internal"})),
         Rules.onlyMayUse(packages("spring", "junit"), "org.springframework.."),
-        Rules.onlyMayUse(packages("micrometer", "server"), "io.micrometer.."),
+        // Spring itself depends on the Observation API, but not on Micrometer's meters.
+        Rules.onlyMayUse(packages("micrometer", "server", "spring"), "io.micrometer.."),
+        Rules.onlyMayUse(packages("micrometer", "server"), "io.micrometer.core.."),
         Rules.onlyMayUse(packages("node"), "org.bouncycastle.."),
         Rules.onlyMayUse(all(Modules.NETWORK, Modules.API), "io.netty.."),
         classes()

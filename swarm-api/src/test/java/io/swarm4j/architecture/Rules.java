@@ -179,7 +179,7 @@ final class Rules {
         .resideOutsideOfPackage("io.swarm4j.store.codec")
         .and()
         .haveNameNotMatching(
-            ".*\\.(DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration|Fingerprint|EntrySize)(\\$.*)?")
+            ".*\\.(DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration|WorkerDeclarations|Fingerprint|EntrySize)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(RecordCodec.class)

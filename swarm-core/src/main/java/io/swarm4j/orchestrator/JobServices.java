@@ -11,8 +11,10 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ImageNodes;
+import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +40,8 @@ final class JobServices {
   private static final Reason DONE = new Reason.Stopped("another task has completed its slot");
   private static final Reason STRANDED =
       new Reason.Stopped("the node is no longer eligible for the job");
+  private static final Reason REDECLARED =
+      new Reason.Stopped("the worker or its members have changed before the run began");
 
   private final RestartSupervisor restarts;
   private final LostNodes lost;
@@ -61,9 +65,47 @@ final class JobServices {
       Service latest = tx.service(service.id());
       if (latest != null && slots.isOver()) {
         present = finish(tx, latest, run, slots);
+      } else if (latest != null && WorkerLabels.isWorker(latest.spec())) {
+        present = followDeclarations(tx, latest, run);
       }
     }
     return true;
+  }
+
+  /**
+   * Adapts a run of a declared worker to a deployment, unless its code is running. The run's task
+   * is replaced if it waits with an outdated spec or for the wrong node. The run fails if no code
+   * is left that understands its arguments.
+   */
+  private Service followDeclarations(Transaction tx, Service service, JobRun run) {
+    for (Task task : tx.tasksIn(service.id(), new SlotKey.Numbered(run.firstSlot()))) {
+      if (task.iteration() != run.iteration()
+          || !task.isDesiredAlive()
+          || !task.state().isBefore(TaskState.RUNNING)) {
+        continue;
+      }
+      CallRoute route = CallRoute.of(tx, service, task.slot(), run.iteration());
+      if (route.isImpossible()) {
+        String why =
+            "no member declares the job with the parameters "
+                + JobVariables.arguments(run.parameters()).keySet()
+                + " any more; call it again with its current parameters";
+        return JobWrites.end(tx, service, run, JobRun.State.FAILED, why);
+      }
+      if ((task.state().isBefore(TaskState.ASSIGNED) && OutdatedTasks.isOutdated(tx, service, task))
+          || route.isMisplaced(tx, service, task, restarts.placements())) {
+        restarts.restart(tx, service, task, REDECLARED, "");
+      }
+    }
+    return service;
+  }
+
+  /** Checks whether a change of a node can affect the tasks that a job needs. */
+  static boolean dependsOnNodes(Service service) {
+    return service.spec().mode() instanceof ServiceMode.GlobalJob
+        || (service.job() != null
+            && WorkerLabels.isWorker(service.spec())
+            && !service.job().active().isEmpty());
   }
 
   /**

@@ -181,7 +181,7 @@ public final class ServiceOrchestrator implements Reconciler {
       SlotKey slot = new SlotKey.OnNode(node.id());
       globals(tx).forEach(service -> dirtySlots.add(new Slot(service, slot)));
       tx.services().stream()
-          .filter(service -> service.spec().mode() instanceof ServiceMode.GlobalJob)
+          .filter(JobServices::dependsOnNodes)
           .forEach(service -> dirtyServices.add(service.id()));
     }
   }

@@ -10,6 +10,7 @@ import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.api.Watches;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
+import io.swarm4j.internal.workers.CallContext;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
@@ -84,6 +85,8 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
    * entries of tenants that have been removed.
    */
   private volatile int sweepAt;
+
+  private volatile CallContext callContext = CallContext.NONE;
 
   /**
    * Creates the root instance of this API backend, which sees the objects of all scopes (tenants).
@@ -462,6 +465,14 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
 
   public SwarmOptions options() {
     return options;
+  }
+
+  public CallContext callContext() {
+    return isTenant() ? CallContext.NONE : whole.callContext;
+  }
+
+  public void setCallContext(CallContext context) {
+    whole.callContext = context;
   }
 
   public Waiting waiting() {

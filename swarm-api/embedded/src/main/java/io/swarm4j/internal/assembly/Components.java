@@ -9,6 +9,7 @@ import io.swarm4j.internal.records.Owners;
 import io.swarm4j.internal.records.Receipts;
 import io.swarm4j.internal.workers.DeclaredServices;
 import io.swarm4j.internal.workers.ScheduleWarnings;
+import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.network.allocator.Allocator;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.allocator.OverlayKeys;
@@ -74,6 +75,7 @@ public final class Components {
         new Owners(),
         restarts,
         LocalData.keeper(restarts),
+        new WorkerPauses(),
         new DeclaredServices(),
         new PayloadChanges(),
         new JobScheduler(CronCalendar.INSTANCE),
