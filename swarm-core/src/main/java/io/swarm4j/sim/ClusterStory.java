@@ -2,6 +2,7 @@ package io.swarm4j.sim;
 
 import io.swarm4j.assembly.internal.SimulatedApplication;
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.List;
@@ -79,6 +80,30 @@ final class ClusterStory extends Story {
               "switch the members' names to empty copies",
               c -> c.members().switchNames(withClusterId),
               c -> c.members().stopCopies()));
+    }
+    for (int i = chance.nextInt(4); i > 0; i--) {
+      pauseWorker(any(List.of("billing", "consume", "report", "audit")));
+    }
+  }
+
+  private void pauseWorker(String worker) {
+    Duration from = chance.between(MEETING, at);
+    boolean makeUp = chance.withProbability(0.5);
+    plan.during(
+        from,
+        from.plus(chance.between(Duration.ZERO, Duration.ofSeconds(30))),
+        InjectedFault.of(
+            "pause the worker " + worker,
+            c -> operate(c, "pause " + worker, (app, tx) -> app.pause(tx, worker)),
+            c -> operate(c, "resume " + worker, (app, tx) -> app.resume(tx, worker, makeUp))));
+  }
+
+  private static void operate(
+      SimulatedCluster cluster,
+      String what,
+      BiConsumer<SimulatedApplication, Transaction> request) {
+    if (cluster.options().parts() instanceof SimulatedApplication application) {
+      Users.request(cluster, what, tx -> request.accept(application, tx));
     }
   }
 

@@ -2,6 +2,7 @@ package io.swarm4j.sim;
 
 import io.swarm4j.assembly.internal.SimulatedApplication;
 import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -9,6 +10,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class DeclaredWorkerInvariants {
   private static final String ONE_HOLDER = "a resource never sees two holders at work";
   private static final String EACH_RUN_ONCE = "no scheduled run is lost or doubled";
+  private static final String PAUSE_HOLDS = "a paused worker starts nothing";
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /**
@@ -49,6 +53,12 @@ final class DeclaredWorkerInvariants {
   private final Map<Resource, Long> tokens = new HashMap<>();
   private final Map<String, Instant> resumed = new HashMap<>();
   private final TreeMap<Instant, JobRun> runs = new TreeMap<>();
+
+  /** The periods in which the schedule was paused, each from its start to its end. */
+  private final TreeMap<Instant, Instant> pauses = new TreeMap<>();
+
+  private boolean schedulePaused;
+  private Instant scheduleResumed = Instant.MIN;
   private Instant disturbed;
   private List<String> running = List.of();
 
@@ -76,7 +86,20 @@ final class DeclaredWorkerInvariants {
   }
 
   void committed(Commit commit) {
+    if (cluster.options().parts() instanceof SimulatedApplication application) {
+      commit.after().services().stream()
+          .filter(service -> !service.isRemoved() && WorkerLabels.isWorker(service.spec()))
+          .forEach(
+              worker ->
+                  checkPause(
+                      commit.after(), worker, application.isPaused(commit.after(), worker.name())));
+    }
     for (Change change : commit.changes()) {
+      if (change.before() instanceof Service before
+          && change.after() instanceof Service after
+          && WorkerLabels.isPaused(before.spec())) {
+        followPause(before, after);
+      }
       if (change.after() instanceof Task task && !holders.containsKey(task.id())) {
         Service service = commit.after().service(task.serviceId());
         if (service != null) {
@@ -111,7 +134,10 @@ final class DeclaredWorkerInvariants {
           "the run that was due at " + due + " is " + run.state() + ": " + run.message());
     }
     Instant before = runs.lowerKey(due);
-    if (before != null && !before.plus(SimulatedApplication.JOB_PERIOD).equals(due)) {
+    Duration period = SimulatedApplication.JOB_PERIOD;
+    if (before != null
+        && !Stream.iterate(before.plus(period), due::isAfter, time -> time.plus(period))
+            .allMatch(this::wasPaused)) {
       breach(
           EACH_RUN_ONCE,
           "a run is missing between the runs that were due at " + before + " and " + due);
@@ -229,7 +255,9 @@ final class DeclaredWorkerInvariants {
     List<String> found = new ArrayList<>();
     if (cluster.options().parts() instanceof SimulatedApplication) {
       Instant recent = cluster.time().now().minus(SimulatedApplication.JOB_PERIOD.multipliedBy(2));
-      if (runs.isEmpty() || runs.lastKey().isBefore(recent)) {
+      if (!schedulePaused
+          && scheduleResumed.isBefore(recent)
+          && (runs.isEmpty() || runs.lastKey().isBefore(recent))) {
         found.add("the scheduled job has had no run in the last two periods");
       }
       runs.headMap(recent).values().stream()
@@ -237,6 +265,40 @@ final class DeclaredWorkerInvariants {
           .forEach(run -> found.add("the run that was due at " + run.due() + " has not finished"));
     }
     return found;
+  }
+
+  private void checkPause(View view, Service worker, boolean paused) {
+    if (paused != WorkerLabels.isPaused(worker.spec())) {
+      breach(
+          PAUSE_HOLDS, "worker " + worker.name() + " should be " + (paused ? "paused" : "resumed"));
+    } else if (worker.spec().mode().isJob()) {
+      schedulePaused = paused;
+    } else if (paused && view.tasksOf(worker.id()).stream().anyMatch(Task::isDesiredAlive)) {
+      breach(PAUSE_HOLDS, "worker " + worker.name() + " keeps a task");
+    }
+  }
+
+  private void followPause(Service paused, Service next) {
+    JobStatus before = paused.job();
+    JobStatus after = next.job();
+    if (WorkerLabels.isPaused(next.spec())) {
+      if (before != null && after != null && after.iteration() != before.iteration()) {
+        breach(PAUSE_HOLDS, "worker " + next.name() + " has started run " + after.iteration());
+      }
+      return;
+    }
+    disturbed();
+    if (before != null && after != null) {
+      scheduleResumed = cluster.time().now();
+      if (before.scheduledUpTo() != null && after.scheduledUpTo() != null) {
+        pauses.put(before.scheduledUpTo(), after.scheduledUpTo());
+      }
+    }
+  }
+
+  private boolean wasPaused(Instant due) {
+    Map.Entry<Instant, Instant> pause = pauses.lowerEntry(due);
+    return pause != null && !due.isAfter(pause.getValue());
   }
 
   private void breach(String invariant, String text) {

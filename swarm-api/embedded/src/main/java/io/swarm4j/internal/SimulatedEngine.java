@@ -15,6 +15,7 @@ import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.TaskTally;
 import io.swarm4j.internal.workers.Declaration;
+import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.internal.workers.WorkerSpecs;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
@@ -39,6 +40,7 @@ import io.swarm4j.time.Ids;
 import io.swarm4j.time.Time;
 import io.swarm4j.write.internal.Forwarder;
 import io.swarm4j.write.internal.ReadBarrier;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -152,7 +154,8 @@ public final class SimulatedEngine
     specs.add(WorkerSpecs.sharded("consume", release < 3 ? 3 : 4));
     specs.add(
         WorkerSpecs.scheduled(
-            "report", "*/" + JOB_PERIOD.toSeconds() + " * * * * *", ZoneOffset.UTC));
+                "report", "*/" + JOB_PERIOD.toSeconds() + " * * * * *", ZoneOffset.UTC)
+            .withStopGrace(Duration.ofSeconds(release < 3 ? 10 : 9)));
     if (release > 1) {
       specs.add(WorkerSpecs.singleton("audit"));
     }
@@ -163,5 +166,20 @@ public final class SimulatedEngine
             specs.stream()
                 .map(spec -> Declaration.encode(WorkerSpecs.versioned(spec, release + ".0")))
                 .toList());
+  }
+
+  @Override
+  public void pause(Transaction tx, String worker) {
+    WorkerPauses.pause(tx, worker);
+  }
+
+  @Override
+  public void resume(Transaction tx, String worker, boolean makeUp) {
+    WorkerPauses.resume(tx, worker, makeUp);
+  }
+
+  @Override
+  public boolean isPaused(View view, String worker) {
+    return WorkerPauses.pausedSince(view, worker) != null;
   }
 }

@@ -1,6 +1,8 @@
 package io.swarm4j.assembly.internal;
 
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
 import java.time.Duration;
 
 /**
@@ -22,4 +24,13 @@ public interface SimulatedApplication {
    * @param release the version of the application, starting at 1
    */
   NodeDescription describe(NodeDescription member, int release);
+
+  /** Pauses a worker as an operator does. */
+  void pause(Transaction tx, String worker);
+
+  /** Resumes a worker, with or without the runs that were due during its pause. */
+  void resume(Transaction tx, String worker, boolean makeUp);
+
+  /** Checks whether the operator's last committed request for a worker was a pause. */
+  boolean isPaused(View view, String worker);
 }
