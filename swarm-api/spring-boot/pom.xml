@@ -18,6 +18,8 @@
 
   <properties>
     <module.name>io.swarm4j.spring</module.name>
+    <!-- Actuator binds the arguments of an endpoint by their names. -->
+    <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 
   <dependencies>

@@ -11,3 +11,6 @@ server.port: 808${MEMBER}
 shop.ledger: target/data
 # The report is nightly by default. This schedule lets you watch it move between the members.
 shop.report: "*/10 * * * * *"
+# Anyone who reaches the web server can pause the workers. These members listen only on 127.0.0.1.
+management.endpoints.web.exposure.include: health, swarmworkers
+management.endpoint.swarmworkers.access: unrestricted

@@ -8,6 +8,7 @@ import io.swarm4j.spring.Job;
 import io.swarm4j.spring.Sharded;
 import io.swarm4j.spring.Singleton;
 import java.io.IOException;
+import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
@@ -23,13 +24,18 @@ class Work {
 
   private final Ledger ledger;
   private final long pauseMillis;
+  private final boolean printerOffline;
 
-  Work(Ledger ledger, @Value("${shop.billing-pause-millis:1000}") long pauseMillis) {
+  Work(
+      Ledger ledger,
+      @Value("${shop.billing-pause-millis:1000}") long pauseMillis,
+      @Value("${shop.printer-offline:false}") boolean printerOffline) {
+    this.printerOffline = printerOffline;
     this.ledger = ledger;
     this.pauseMillis = pauseMillis;
   }
 
-  @Singleton
+  @Singleton(name = "billing")
   void billing(Lease lease) throws IOException, InterruptedException {
     LOG.info("billing with token {}", lease.token());
     while (lease.isHeld()) {
@@ -48,9 +54,12 @@ class Work {
     }
   }
 
-  @Cron("${shop.report:0 30 2 * * *}")
+  @Cron(value = "${shop.report:0 30 2 * * *}", name = "report")
   void report(Call call) {
-    LOG.info("report of {}", call.due().orElseThrow());
+    LOG.info("report of {} with key {}", call.due().orElseGet(Instant::now), call.uniqueKey());
+    if (printerOffline) {
+      throw new IllegalStateException("the printer is offline");
+    }
   }
 
   @Job

@@ -104,4 +104,27 @@ class WorkerMetricsTest {
           .isEqualTo(sim.swarm().services().get("fine").job().iteration() - 1);
     }
   }
+
+  @Test
+  void aPausedWorkerIsMarkedAndIsNeitherBehindNorShortOfTasks() {
+    try (SimulatedSwarm sim =
+            start(
+                Workers.builder()
+                    .scheduled("fine", "@every 5s", call -> {})
+                    .singleton("billing", lease -> {}));
+        SwarmMetrics metrics = new SwarmMetrics(sim.swarm())) {
+      metrics.bindTo(registry);
+      sim.pass(Duration.ofMinutes(1));
+      var paused = registry.get("swarm.worker.paused").gauges();
+      assertThat(paused).hasSize(2).allMatch(gauge -> gauge.value() == 0);
+
+      List.of("fine", "billing").forEach(sim.swarm().workers()::pause);
+      sim.pass(Duration.ofSeconds(1));
+
+      assertThat(paused).allMatch(gauge -> gauge.value() == 1);
+      assertThat(registry.get("swarm.schedule.lag").gauge().value()).isZero();
+      assertThat(registry.get("swarm.tasks.wanted").tag("service", "billing").gauge().value())
+          .isZero();
+    }
+  }
 }

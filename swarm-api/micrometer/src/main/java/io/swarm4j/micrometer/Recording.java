@@ -6,7 +6,6 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
@@ -151,16 +150,18 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
                       () -> state.delayOf(id, swarm.time().now())))
           .set(after);
       if (after.spec().mode().isJob() || WorkerLabels.isWorker(after.spec())) {
+        ServiceMeters current = Objects.requireNonNull(services.get(after.id()));
         runs.computeIfAbsent(
             after.id(),
-            id -> new RunMeters(meters, after, () -> areAllRunning(after), swarm.time()::now));
+            id ->
+                new RunMeters(
+                    meters, after, () -> areAllRunning(id, current.replicas()), swarm.time()::now));
       }
     }
   }
 
-  private boolean areAllRunning(Service worker) {
-    return worker.spec().mode() instanceof ServiceMode.Replicated mode
-        && counts.of(worker.id(), TaskCounts.Phase.RUNNING) >= mode.replicas();
+  private boolean areAllRunning(ServiceId worker, int replicas) {
+    return replicas > 0 && counts.of(worker, TaskCounts.Phase.RUNNING) >= replicas;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.internal.ScheduleDelay;
+import io.swarm4j.model.internal.WorkerLabels;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +24,9 @@ final class ServiceMeters implements AutoCloseable {
   private final String name;
   private final Supplier<ScheduleDelay> delay;
   private volatile int wanted;
+  private volatile boolean paused;
   private boolean hasJobMeters;
+  private boolean hasWorkerMeters;
 
   ServiceMeters(
       Meters meters,
@@ -59,10 +62,25 @@ final class ServiceMeters implements AutoCloseable {
 
   void set(Service service) {
     wanted = service.spec().mode() instanceof ServiceMode.Replicated mode ? mode.replicas() : -1;
+    paused = WorkerLabels.isPaused(service.spec());
+    if (WorkerLabels.isWorker(service.spec()) && !hasWorkerMeters) {
+      hasWorkerMeters = true;
+      own.add(
+          meters.gauge(
+              "swarm.worker.paused",
+              Tags.of("service", name),
+              "1 while an operator has paused a declared worker",
+              () -> paused ? 1 : 0));
+    }
     if (service.spec().mode().isJob() && !hasJobMeters) {
       hasJobMeters = true;
       addJobMeters();
     }
+  }
+
+  /** Returns the replicas of a replicated service, or -1 for any other service. */
+  int replicas() {
+    return wanted;
   }
 
   private void addJobMeters() {

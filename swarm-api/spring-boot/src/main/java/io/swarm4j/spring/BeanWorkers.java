@@ -1,5 +1,6 @@
 package io.swarm4j.spring;
 
+import io.micrometer.observation.ObservationRegistry;
 import io.swarm4j.Swarm;
 import io.swarm4j.Workers;
 import io.swarm4j.internal.workers.Declaration;
@@ -104,6 +105,7 @@ final class BeanWorkers
     Map<String, WorkerMethod> taken = new HashMap<>();
     methods.forEach(method -> method.declare(builder, taken));
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
+    methods.forEach(method -> method.declareOptionalParameters(builder));
     declared = methods;
     return builder.build();
   }
@@ -158,6 +160,7 @@ final class BeanWorkers
       properties.rejectUnknownClusterProperties();
     }
     properties.warn();
+    beans.getBeanProvider(ObservationRegistry.class).ifUnique(gate::observeWith);
     forEachMethod(method -> method.getAnnotations().length > 0, WorkerWarnings::checkImport);
     List<WorkerMethod> methods = methods();
     if (!methods.isEmpty()) {

@@ -25,8 +25,9 @@ import java.lang.annotation.Target;
  * </pre>
  *
  * <p>The method's arguments receive the parameters of the call, except for an optional argument of
- * type {@link io.swarm4j.Call}. The method may return a result. Spring's converters convert the
- * arguments from strings, and the result to a string. See {@code docs/workers.md} in the manual.
+ * type {@link io.swarm4j.Call}. Callers may omit an argument that is annotated with
+ * {@code @Nullable}. The method may return a result. Spring's converters convert the arguments from
+ * strings, and the result to a string. See {@code docs/workers.md} in the manual.
  *
  * @see io.swarm4j.Workers.Builder#job
  * @since 0.3.0

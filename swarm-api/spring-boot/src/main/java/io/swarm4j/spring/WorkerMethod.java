@@ -5,7 +5,9 @@ import io.swarm4j.Lease;
 import io.swarm4j.Shard;
 import io.swarm4j.Workers;
 import io.swarm4j.agent.internal.CodeAdapter;
+import io.swarm4j.internal.workers.WorkerSpecs;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.internal.JobVariables;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -27,6 +29,7 @@ import org.springframework.beans.factory.BeanInitializationException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.scheduling.annotation.Async;
@@ -176,6 +179,40 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     }
   }
 
+  /** Lets callers omit each nullable argument to which the application has given no default. */
+  void declareOptionalParameters(Workers.Builder builder) {
+    if (!(annotation instanceof Job job)) {
+      return;
+    }
+    int next = 0;
+    for (int i = 0; i < method.getParameterCount(); i++) {
+      if (!Lease.class.isAssignableFrom(method.getParameterTypes()[i])) {
+        String parameter = parameters.get(next++);
+        if (isNullable(i)) {
+          builder.customize(
+              name(job.name()),
+              spec ->
+                  spec.effectiveJob().required().contains(parameter)
+                      ? WorkerSpecs.withDefault(spec, parameter, JobVariables.ABSENT)
+                      : spec);
+        }
+      }
+    }
+  }
+
+  private boolean isNullable(int index) {
+    // Spring 6 does not look at annotations of the type, such as that of JSpecify.
+    return !method.getParameterTypes()[index].isPrimitive()
+        && (new MethodParameter(method, index).isOptional()
+            || Stream.of(method.getAnnotatedParameterTypes()[index].getAnnotations())
+                .anyMatch(each -> each.annotationType().getSimpleName().equals("Nullable")));
+  }
+
+  private static @Nullable String argument(Call call, String name) {
+    String value = call.parameter(name);
+    return value.equals(JobVariables.ABSENT) ? null : value;
+  }
+
   private static ZoneId zone(String id) {
     try {
       return ZoneId.of(id);
@@ -265,7 +302,7 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
       arguments[i] =
           Lease.class.isAssignableFrom(types[i])
               ? lease
-              : CONVERSIONS.convert(((Call) lease).parameter(parameters.get(next++)), types[i]);
+              : CONVERSIONS.convert(argument((Call) lease, parameters.get(next++)), types[i]);
     }
     Object target = beans.getBean(bean);
     try {

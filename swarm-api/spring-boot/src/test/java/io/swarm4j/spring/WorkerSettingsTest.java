@@ -4,17 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.Lease;
+import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
+import io.swarm4j.Workers;
+import io.swarm4j.internal.workers.Declaration;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,6 +68,8 @@ class WorkerSettingsTest {
   void onePropertySwitchesAllWorkersOff(CapturedOutput log) {
     try (var context = start(Shop.class, "swarm4j.run-workers=false")) {
       assertThat(context.getBean(Swarm.class).services().list()).isEmpty();
+      assertThatThrownBy(() -> context.getBean(Swarm.class).jobs().call("greet", Map.of(), LIMIT))
+          .hasMessageContaining("swarm4j.run-workers is false");
       assertThat(log).doesNotContain("unknown property swarm4j.run-workers");
     }
   }
@@ -152,5 +159,59 @@ class WorkerSettingsTest {
   void aDuplicateNameNamesBothMethods() {
     assertThatThrownBy(() -> start(SameName.class))
         .hasMessageContainingAll("Shop.billing", "SameName.invoice", "the attribute name");
+  }
+
+  static class Outbox {
+    final CompletableFuture<ExecutorService> poller = new CompletableFuture<>();
+
+    @Singleton
+    void outbox(Lease lease) throws InterruptedException {
+      var timer =
+          Executors.newSingleThreadScheduledExecutor(
+              work -> {
+                Thread thread = new Thread(work, "outbox-poller");
+                thread.setDaemon(true);
+                return thread;
+              });
+      var unused = timer.schedule(() -> {}, 1, TimeUnit.DAYS);
+      poller.complete(timer);
+      lease.awaitEnd();
+    }
+  }
+
+  @Test
+  void anExecutorThatOutlivesItsLeaseIsNamedInAWarning(CapturedOutput log) throws Exception {
+    ExecutorService poller;
+    try (var context = start(Outbox.class)) {
+      poller = context.getBean(Outbox.class).poller.get();
+    }
+    poller.shutdownNow();
+
+    assertThat(log.getAll()).containsPattern("outbox.*\\[outbox-poller]");
+  }
+
+  @Test
+  void aRenameDuringADeploymentGetsOneWarning(CapturedOutput log) {
+    try (SimulatedSwarm sim = SimulatedSwarm.builder().seed(1).managers(3).workers(0).start()) {
+      for (String member : List.of("m1", "m2", "m3")) {
+        Workers.Builder build = Workers.builder().singleton("audit", Lease::awaitEnd);
+        if (!member.equals("m3")) {
+          build.singleton(member.equals("m1") ? "billing" : "invoices", Lease::awaitEnd);
+        } else {
+          build.job("greet", List.of(), call -> "");
+        }
+        var runtime = sim.cluster().runtime(member);
+        runtime.describeAs(
+            runtime
+                .describe()
+                .withDeclared(build.build().specs().stream().map(Declaration::encode).toList()));
+        sim.pass(LIMIT);
+      }
+    }
+
+    assertThat(log.getAll().lines().filter(line -> line.contains("a rename")))
+        .singleElement()
+        .asString()
+        .contains("[billing]", "[invoices]");
   }
 }

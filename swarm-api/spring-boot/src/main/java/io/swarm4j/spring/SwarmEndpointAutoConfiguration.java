@@ -1,0 +1,30 @@
+package io.swarm4j.spring;
+
+import io.swarm4j.Swarm;
+import java.util.Set;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
+
+/** Adds the endpoint for workers, which Actuator serves only if the application exposes it. */
+@AutoConfiguration(after = SwarmAutoConfiguration.class)
+@ConditionalOnClass(name = "org.springframework.boot.actuate.endpoint.Access")
+@ConditionalOnSingleCandidate(Swarm.class)
+class SwarmEndpointAutoConfiguration {
+  private static final String PREFIX = "management.endpoint." + WorkersEndpoint.ID;
+
+  @Bean
+  WorkersEndpoint swarmWorkersEndpoint(ObjectProvider<Swarm> swarm, Environment environment) {
+    Binder binder = Binder.get(environment);
+    return new WorkersEndpoint(
+        () -> swarm.getObject().workers(),
+        binder.bind(PREFIX + ".show-values", Show.class).orElse(Show.NEVER),
+        binder.bind(PREFIX + ".roles", Bindable.setOf(String.class)).orElse(Set.of()));
+  }
+}
