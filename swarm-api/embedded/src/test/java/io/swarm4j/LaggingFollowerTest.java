@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.internal.workers.Declaration;
+import io.swarm4j.internal.workers.WorkerSpecs;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.Meta;
@@ -12,6 +14,8 @@ import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.SecretSpec;
@@ -52,7 +56,8 @@ class LaggingFollowerTest {
       Map.ofEntries(
           Map.entry(
               Swarm.class,
-              "as audit auditReport await close configs control counts doctor equals faults hashCode history imageResolver jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems quotas rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches"),
+              "as audit auditReport await close configs control counts doctor equals faults hashCode history imageResolver jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems quotas rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches workers"),
+          Map.entry(WorkerOperations.class, "get list"),
           Map.entry(
               Services.class,
               "asGiven await awaitCompleted awaitConverged connect explain get health image list logs plan tasks uri usage"),
@@ -101,6 +106,7 @@ class LaggingFollowerTest {
     stacks();
     payloads();
     records();
+    workers();
     others();
   }
 
@@ -309,6 +315,52 @@ class LaggingFollowerTest {
     row("Swarm.update", s -> limitHistory(s, 7), () -> limitHistory(leader, 3));
     Runnable older = () -> managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(3)));
     row("Swarm.finishUpgrade", Swarm::finishUpgrade, older);
+  }
+
+  private void workers() {
+    Payload declared = Declaration.encode(WorkerSpecs.job("job", List.of()));
+    Runnable declare =
+        () ->
+            managers.write(
+                tx ->
+                    tx.nodes()
+                        .forEach(
+                            node ->
+                                tx.put(
+                                    node.withDescription(
+                                        node.description()
+                                            .withDeclared(List.of(declared))
+                                            .withImages(
+                                                new NodeDescription.Images(List.of(), false))))));
+    Runnable pause = () -> leader.workers().pause("job");
+    Runnable start = () -> leader.workers().start("job", Map.of());
+    Runnable cancel = () -> leader.workers().cancel("job", lastRun());
+    Runnable drain =
+        () ->
+            List.of("m1", "w1")
+                .forEach(node -> leader.nodes().availability(node, Node.Availability.DRAIN));
+    row(
+        "WorkerOperations.pause",
+        declare,
+        s -> s.workers().pause("job"),
+        () -> leader.workers().resume("job"));
+    row("WorkerOperations.resume", declare, s -> s.workers().resume("job"), pause);
+    row(
+        "WorkerOperations.resumeAndMakeUp",
+        declare,
+        s -> s.workers().resumeAndMakeUp("job"),
+        pause);
+    row("WorkerOperations.start", declare, s -> s.workers().start("job", Map.of()), cancel);
+    row(
+        "WorkerOperations.cancel",
+        () -> List.of(declare, start).forEach(Runnable::run),
+        s -> s.workers().cancel("job", lastRun()),
+        start);
+    row(
+        "WorkerOperations.retry",
+        () -> List.of(drain, declare, start, cancel).forEach(Runnable::run),
+        s -> s.workers().retry("job", 1),
+        cancel);
   }
 
   private int lastRun() {
