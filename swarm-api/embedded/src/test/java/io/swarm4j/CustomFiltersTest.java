@@ -38,6 +38,11 @@ class CustomFiltersTest {
     }
 
     @Override
+    public boolean evictsTasks() {
+      return true;
+    }
+
+    @Override
     public boolean accepts(ServiceSpec spec, Node node) {
       String licence = node.spec().labels().getOrDefault("licence", "");
       if (licence.equals("unreadable")) {

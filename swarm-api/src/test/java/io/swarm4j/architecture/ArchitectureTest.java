@@ -103,6 +103,6 @@ class ArchitectureTest {
             .should()
             .callMethod(Times.class, "sleep", long.class)
             .because("all other code must also run on virtual time"),
-        Rules.engineLeavesTheJvmToItsHost());
+        Rules.onlyEligibilityDecidesPlacement(), Rules.engineLeavesTheJvmToItsHost());
   }
 }

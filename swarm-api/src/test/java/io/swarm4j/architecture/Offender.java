@@ -1,5 +1,8 @@
 package io.swarm4j.architecture;
 
+import java.util.function.Predicate;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Placement;
 import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
@@ -220,4 +223,11 @@ final class Offender {
       return first;
     }
   }
+
+/** Decides a placement without the custom filters. */
+static final class Placer {
+ boolean byCall(Placement placement, Node node) { return placement.allows(node); }
+
+ Predicate<Node> byReference(Placement placement) { return placement::allows; }
+}
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.architecture;
 
+import io.swarm4j.model.Placement;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -94,7 +95,17 @@ final class Rules {
         .because("each library is known to one place");
   }
 
-  static ArchRule noCyclesInCore() {
+  /**
+ * Forbids calls of and references to {@code Placement.allows}, which ignores custom filters. {@code OutdatedTasks} compares two specs,
+ * {@code Scheduling} stands in for a missing scheduler, and the simulator's oracles are independent on purpose.
+ */
+static ArchRule onlyEligibilityDecidesPlacement() {
+  return noClasses().that().haveNameNotMatching(".*\\.(Eligibility|OutdatedTasks|Scheduling\\$ConstraintsOnly|sim\\.Vacancies|sim\\.QuotasAreKept)")
+    .should().accessTargetWhere(DescribedPredicate.describe("the target is Placement.allows", access -> access.getTargetOwner().isEquivalentTo(Placement.class) && access.getName().equals("allows")))
+    .because("only Eligibility and Placements also ask the custom filters");
+}
+
+static ArchRule noCyclesInCore() {
     return slices().assignedFrom(new CorePackages()).should().beFreeOfCycles();
   }
 

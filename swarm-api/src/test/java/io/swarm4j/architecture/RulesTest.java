@@ -51,7 +51,9 @@ class RulesTest {
         .endsWith("ignores added");
   }
 
-  @Test
+  @Test void aPlacementWithoutTheFiltersIsFound() { assertThat(violations(Rules.onlyEligibilityDecidesPlacement(), Offender.Placer.class)).hasSize(2); }
+
+@Test
   void endingTheJvmIsFound() {
     assertThat(violations(Rules.engineLeavesTheJvmToItsHost(), Offender.Host.class)).hasSize(4);
   }

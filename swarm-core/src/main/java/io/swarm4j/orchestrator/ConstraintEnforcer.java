@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Moves tasks off an active node that no longer satisfies their placement constraints or a custom
  * filter, or no longer has the resources that they reserve. The service's {@link MovePolicy}
- * determines how the tasks move.
+ * determines how the tasks move. {@link ToleratedTasks} handles the filters that do not evict
+ * tasks.
  *
  * <p>Unlike Docker, this reconciler checks only tasks that were actually assigned. The task of a
  * global service that does not fit on a node therefore stays pending, instead of being rejected
@@ -38,12 +39,16 @@ public final class ConstraintEnforcer implements Reconciler {
   private final RestartSupervisor restarts;
   private boolean hasCheckedAllNodes;
 
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
+  private ToleratedTasks tolerated;
+
   public ConstraintEnforcer(RestartSupervisor restarts) {
     this.restarts = restarts;
   }
 
   @Override
   public void begin(Control control, Transaction tx) {
+    tolerated = new ToleratedTasks(restarts, control);
     hasCheckedAllNodes = false; // The scheduler can be asked only after it has begun too.
   }
 
@@ -115,10 +120,13 @@ public final class ConstraintEnforcer implements Reconciler {
       if (service == null || service.isRemoved()) {
         continue;
       }
-      if (!restarts.placements().allows(bindingSpec(tx, service, task), node)) {
+      ServiceSpec spec = bindingSpec(tx, service, task);
+      if (!restarts.placements().tolerates(spec, node)) {
         evict(tx, service, task, node, "no longer meets the constraints");
       } else if (!remaining.take(tx.specOf(task).task().resources().reserved(), task)) {
         evict(tx, service, task, node, "no longer has the reserved resources");
+      } else if (!restarts.placements().allows(spec, node)) {
+        tolerated.add(tx, task);
       }
     }
   }
@@ -128,7 +136,7 @@ public final class ConstraintEnforcer implements Reconciler {
    * placement, even if the task was started under an earlier spec. A task that a roll-out has yet
    * to replace keeps its own placement, so that the roll-out decides when it stops.
    */
-  private static ServiceSpec bindingSpec(Transaction tx, Service service, Task task) {
+  static ServiceSpec bindingSpec(Transaction tx, Service service, Task task) {
     boolean awaited =
         ServiceWrites.isRollingOut(service) && OutdatedTasks.isOutdated(tx, service, task);
     return awaited ? tx.specOf(task) : service.forSlot(task.slot()).spec();
@@ -137,7 +145,7 @@ public final class ConstraintEnforcer implements Reconciler {
   private void evict(Transaction tx, Service service, Task task, Node node, String what) {
     String detail = "node " + node.hostname() + " " + what;
     if (task.slot() instanceof SlotKey.OnNode
-        && !restarts.placements().allows(service.stable().spec(), node)) {
+        && !restarts.placements().tolerates(service.stable().spec(), node)) {
       // Does not move this task, because a task of a global service cannot run on another node.
       // GlobalMoves stops the task instead.
       return;

@@ -11,6 +11,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ImageNodes;
+import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -160,17 +161,23 @@ final class GlobalMoves {
     }
     Service service = state.service(task.serviceId());
     Node node = state.node(task.nodeId());
-    return service != null
-        && node != null
-        && (!Scheduling.of(control).allows(service.stable().spec(), node)
-            || lacksNewImage(state, service.stable(), node, task));
+    if (service == null || node == null) {
+      return false;
+    }
+    Placements placements = Scheduling.of(control);
+    if (placements.allows(service.stable().spec(), node)) {
+      return lacksNewImage(state, service.stable(), node, task);
+    }
+    return task.state().isBefore(TaskState.ASSIGNED)
+        || task.state().isTerminal()
+        || !placements.tolerates(service.stable().spec(), node);
   }
 
   /**
    * Checks whether the service now uses a different image than the task, and the task's node is not
    * eligible for new tasks because it cannot obtain that image.
    */
-  static boolean lacksNewImage(State state, Service service, Node node, Task task) {
+  boolean lacksNewImage(State state, Service service, Node node, Task task) {
     return task.specVersion() != service.specVersion()
         && !state
             .specOf(task)
@@ -178,7 +185,8 @@ final class GlobalMoves {
             .container()
             .image()
             .equals(service.spec().task().container().image())
-        && !new ImageNodes(state.nodes(), service.spec().task()).test(node);
+        && !new ImageNodes(state.nodes(), service.spec(), Scheduling.of(control)::allows)
+            .test(node);
   }
 
   private void stop(Transaction tx, TaskId id) {

@@ -15,8 +15,9 @@ import java.util.Set;
 
 /**
  * Keeps one task of a global service on every node that satisfies the constraints and filters, and
- * is neither drained nor down. A paused node keeps its task, but gets no new task. A node also gets
- * no new task if it lacks the service's image and another node has that image.
+ * is neither drained nor down. A paused node keeps its task, but gets no new task. So does a node
+ * that a filter rejects without evicting its tasks. A node also gets no new task if it lacks the
+ * service's image and another node has that image.
  *
  * <p>This class derives its decisions from the swarm's state alone. It runs on the leader's loop as
  * part of {@link ServiceOrchestrator}.
@@ -39,7 +40,7 @@ final class GlobalServices {
   boolean reconcile(Transaction tx, Service service) {
     Set<SlotKey> slots = new LinkedHashSet<>(tx.slotsOf(service.id()));
     tx.nodes().forEach(node -> slots.add(new SlotKey.OnNode(node.id())));
-    ImageNodes images = new ImageNodes(tx.nodes(), service.spec().task());
+    ImageNodes images = new ImageNodes(tx.nodes(), service.spec(), restarts.placements()::allows);
     for (SlotKey slot : slots) {
       if (tx.isFull()) {
         return false;
@@ -53,7 +54,11 @@ final class GlobalServices {
 
   /** Creates, replaces or stops the service's task on one node, as needed. */
   void repair(Transaction tx, Service service, SlotKey.OnNode slot) {
-    repair(tx, service, slot, new ImageNodes(tx.nodes(), service.spec().task()));
+    repair(
+        tx,
+        service,
+        slot,
+        new ImageNodes(tx.nodes(), service.spec(), restarts.placements()::allows));
   }
 
   private void repair(Transaction tx, Service service, SlotKey.OnNode slot, ImageNodes images) {
@@ -72,7 +77,7 @@ final class GlobalServices {
         boolean idle = task.state().isTerminal() || task.state().compareTo(TaskState.PENDING) <= 0;
         if (wanted && idle && !images.test(node)) {
           TaskWrites.shutDown(tx, task, new Reason.Stopped("node does not have the image"), "");
-        } else if (wanted && GlobalMoves.lacksNewImage(tx, service, node, task)) {
+        } else if (wanted && moves.lacksNewImage(tx, service, node, task)) {
           moves.leave(tx, service, task);
         } else {
           keepOrReplace(tx, service, node, task, wanted, paused);

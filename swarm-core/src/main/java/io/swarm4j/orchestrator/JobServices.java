@@ -191,7 +191,7 @@ final class JobServices {
       }
       return wanted;
     }
-    ImageNodes images = new ImageNodes(tx.nodes(), service.spec().task());
+    ImageNodes images = new ImageNodes(tx.nodes(), service.spec(), restarts.placements()::allows);
     for (Node node : tx.nodes()) {
       SlotKey slot = new SlotKey.OnNode(node.id());
       if ((isEligible(service, node) && images.test(node)) || hasTask(tx, service, run, slot)) {

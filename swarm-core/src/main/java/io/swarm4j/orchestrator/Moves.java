@@ -16,6 +16,7 @@ import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.store.Change;
@@ -135,16 +136,20 @@ final class Moves {
 
   /**
    * Handles the timeout of a move. If the old task is no longer allowed on its node, it is stopped.
-   * If the move was for rebalancing, the old task stays and the rebalancing ends.
+   * A {@linkplain ToleratedTasks tolerated} task stays unless its successor is prepared. If the
+   * move was for rebalancing, the old task stays and the rebalancing ends.
    */
-  private static void timedOut(Transaction tx, TaskId id) {
+  private void timedOut(Transaction tx, TaskId id) {
     Task successor = tx.task(id);
     Takeover takeover = successor == null ? null : successor.takeover();
     if (successor == null || takeover == null || !successor.isDesiredAlive()) {
       return;
     }
     List<Task> earlier = Takeovers.predecessors(tx, successor);
-    if (takeover.cause() == Cause.PLACEMENT) {
+    if (replacesToleratedTask(tx, successor, takeover)
+        && (successor.state() != TaskState.READY || Dependencies.unmet(tx, successor) != null)) {
+      TaskWrites.remove(tx, successor, "the task could not take over from its predecessor in time");
+    } else if (takeover.cause() == Cause.PLACEMENT) {
       earlier.forEach(task -> Takeovers.end(tx, task, takeover));
     } else if (!earlier.isEmpty()) {
       giveUpRebalancing(tx, successor);
@@ -206,8 +211,13 @@ final class Moves {
               ? gone
               : Takeovers.reason(takeover);
       restarts.restart(tx, service, task, why, Takeovers.error(takeover));
-      return;
+    } else {
+      enqueue(tx, service, task, departure);
     }
+  }
+
+  /** Queues the move of a task, which keeps running until its successor can take over. */
+  void enqueue(Transaction tx, Service service, Task task, Departure departure) {
     if (ServiceWrites.isPaused(service)) {
       Takeovers.successors(tx, task).stream()
           .filter(next -> !Takeovers.isMove(next))
@@ -276,8 +286,9 @@ final class Moves {
         if (takeover != null && takeover.isMove()) {
           if (hasEnded(change, task)) {
             ended(tx, task, takeover);
-          } else if (takeover.cause() == Cause.REBALANCE
-              && task.status().reason() instanceof Reason.NoSuitableNode) {
+          } else if (task.status().reason() instanceof Reason.NoSuitableNode
+              && (takeover.cause() == Cause.REBALANCE
+                  || replacesToleratedTask(tx, task, takeover))) {
             TaskWrites.remove(
                 tx, task, "the node that was chosen for the task no longer has room for it");
           }
@@ -329,6 +340,7 @@ final class Moves {
   /**
    * Schedules another attempt to move tasks to another node, because their replacement task has
    * terminated or was stopped. A move that was started to rebalance the swarm is not retried.
+   * {@link ToleratedTasks} retries its own moves.
    */
   private void ended(Transaction tx, Task successor, Takeover takeover) {
     if (takeover.cause() == Cause.REBALANCE) {
@@ -352,6 +364,7 @@ final class Moves {
         && service != null
         && task.isDesiredAlive()
         && !service.isRemoved()
+        && !isTolerated(tx, task, departure.cause())
         && isMoveNeeded(tx, service, task, departure.cause())) {
       leave(tx, service, task, departure);
     }
@@ -377,7 +390,23 @@ final class Moves {
     }
   }
 
-  private boolean isMoveNeeded(State state, Service service, Task task, Cause cause) {
+  private boolean replacesToleratedTask(State state, Task successor, Takeover takeover) {
+    return Takeovers.predecessors(state, successor).stream()
+        .anyMatch(task -> isTolerated(state, task, takeover.cause()));
+  }
+
+  /** Checks whether a task that moves for its placement could also stay on its node. */
+  private boolean isTolerated(State state, Task task, Cause cause) {
+    Service service = state.service(task.serviceId());
+    Node node = task.nodeId() == null ? null : state.node(task.nodeId());
+    return cause == Cause.PLACEMENT
+        && service != null
+        && node != null
+        && restarts.placements().tolerates(service.forSlot(task.slot()).spec(), node)
+        && !NodeLoad.of(state, node.id()).exceeds(node.capacity());
+  }
+
+  private boolean isMoveNeeded(Transaction state, Service service, Task task, Cause cause) {
     Node node = state.node(Objects.requireNonNull(task.nodeId()));
     if (node == null) {
       // No move is needed, because the tasks of a removed node are replaced as lost tasks instead.
@@ -386,8 +415,9 @@ final class Moves {
     return switch (cause) {
       case DRAIN -> node.spec().availability() == Availability.DRAIN;
       case PLACEMENT ->
-          !restarts.placements().allows(service.forSlot(task.slot()).spec(), node)
-              || NodeLoad.of(state, node.id()).exceeds(node.capacity());
+          !isTolerated(state, task, cause)
+              || (!restarts.placements().allows(service.forSlot(task.slot()).spec(), node)
+                  && !ToleratedTasks.hasData(state, task));
       case REBALANCE -> isRebalancing(state);
       default -> true;
     };

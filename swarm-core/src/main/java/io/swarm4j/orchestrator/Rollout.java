@@ -405,7 +405,7 @@ final class Rollout {
       // spec.
       return;
     }
-    if (begun == null && Updater.isOnPausedNode(tx, slot)) {
+    if (begun == null && Updater.isOnClosedNode(tx, present, slot, restarts.placements())) {
       return;
     }
     List<Task> serving = old.stream().filter(task -> task.state() == TaskState.RUNNING).toList();

@@ -134,8 +134,11 @@ public final class Updater implements Reconciler {
       } else if (change.after() instanceof Node after) {
         room = true;
         changedServices.addAll(blocked);
-        if (change.before() instanceof Node before && isPaused(before) && !isPaused(after)) {
-          tx.tasksOn(after.id()).forEach(this::includeInRollout);
+        if (change.before() instanceof Node before && !before.equals(after)) {
+          boolean resumed = isPaused(before) && !isPaused(after);
+          tx.tasksOn(after.id()).stream()
+              .filter(task -> resumed || isAcceptedAgain(tx, task, before, after))
+              .forEach(this::includeInRollout);
         }
       }
     }
@@ -208,7 +211,7 @@ public final class Updater implements Reconciler {
 
   /**
    * Makes the service's rolling update consider a task that it has skipped because the task's node
-   * was paused. Called when the node is no longer paused.
+   * was paused or rejected by a filter. Called when the node takes tasks again.
    */
   private void includeInRollout(Task task) {
     Rollout rollout = rollouts.get(task.serviceId());
@@ -373,7 +376,7 @@ public final class Updater implements Reconciler {
    * case, some slots may already have a new task that is not running yet. These slots come first,
    * so that they count against the limit on parallel updates.
    */
-  private static List<SlotKey> openSlots(Transaction tx, Service service, boolean unfinished) {
+  private List<SlotKey> openSlots(Transaction tx, Service service, boolean unfinished) {
     List<SlotKey> begun = new ArrayList<>();
     List<SlotKey> dirty = new ArrayList<>();
     for (SlotKey slot : tx.slotsOf(service.id())) {
@@ -381,7 +384,7 @@ public final class Updater implements Reconciler {
           tx.tasksIn(service.id(), slot).stream().filter(Task::isDesiredAlive).toList();
       if (unfinished && tasks.stream().anyMatch(task -> isBegun(tx, service, task))) {
         begun.add(slot);
-      } else if (!isOnPausedNode(tx, slot)
+      } else if (!isOnClosedNode(tx, service, slot, restarts.placements())
           && tasks.stream().anyMatch(task -> OutdatedTasks.isOutdated(tx, service, task))) {
         dirty.add(slot);
       }
@@ -393,11 +396,25 @@ public final class Updater implements Reconciler {
   }
 
   /**
-   * Checks whether a slot of a global service is on a paused node. Such a slot is updated later,
-   * because the node accepts no new tasks.
+   * Checks whether a slot of a global service is on a node that is paused, or that a filter rejects
+   * without evicting its tasks. Such a slot is updated later, because the node accepts no new
+   * tasks.
    */
-  static boolean isOnPausedNode(Transaction tx, SlotKey slot) {
-    return slot instanceof SlotKey.OnNode on && isPaused(tx.node(on.node()));
+  static boolean isOnClosedNode(
+      Transaction tx, Service service, SlotKey slot, Placements placements) {
+    Node node = slot instanceof SlotKey.OnNode on ? tx.node(on.node()) : null;
+    return node != null && (isPaused(node) || isOnlyTolerated(service, node, placements));
+  }
+
+  private static boolean isOnlyTolerated(Service service, Node node, Placements placements) {
+    return !placements.allows(service.spec(), node) && placements.tolerates(service.spec(), node);
+  }
+
+  private boolean isAcceptedAgain(Transaction tx, Task task, Node before, Node after) {
+    Service service = task.slot() instanceof SlotKey.OnNode ? tx.service(task.serviceId()) : null;
+    return service != null
+        && isOnlyTolerated(service, before, restarts.placements())
+        && restarts.placements().allows(service.spec(), after);
   }
 
   private static boolean isPaused(@Nullable Node node) {
@@ -567,7 +584,8 @@ public final class Updater implements Reconciler {
       Node node = slot instanceof SlotKey.OnNode on ? tx.node(on.node()) : null;
       return node != null
           && !(restarts.placements().allows(service.spec(), node)
-              && new ImageNodes(tx.nodes(), service.spec().task()).test(node));
+              && new ImageNodes(tx.nodes(), service.spec(), restarts.placements()::allows)
+                  .test(node));
     }
 
     @Override

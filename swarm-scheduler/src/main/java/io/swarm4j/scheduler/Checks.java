@@ -3,6 +3,7 @@ package io.swarm4j.scheduler;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
+import io.swarm4j.scheduler.internal.Eligibility;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -58,12 +59,14 @@ final class Checks {
   private final Extensions extensions;
   private final ClusterVolumes volumes;
   private final NodeView view;
+  private final Eligibility eligibility;
   private final int firstScorer;
 
   Checks(ClusterModel model, NodeTable nodes, Extensions extensions, ClusterVolumes volumes) {
     this.nodes = nodes;
     this.extensions = extensions;
     this.volumes = volumes;
+    this.eligibility = new Eligibility(extensions.filters);
     this.view = new NodeView(model);
     this.firstScorer = EXTENSIONS + 2 * extensions.filters.size();
   }
@@ -87,7 +90,10 @@ final class Checks {
   }
 
   boolean hasImage(TaskGroup group, Node node) {
-    return nodes.images.accepts(group.needs, node);
+    return nodes.images.accepts(
+        group.needs,
+        node,
+        other -> group.needs.allow(other) && eligibility.allows(group.spec, other));
   }
 
   /** Checks whether a node has the capacity for one more task of the group. */

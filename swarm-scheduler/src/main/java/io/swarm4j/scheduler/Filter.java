@@ -33,11 +33,24 @@ public interface Filter {
    * Checks the properties of a node that do not depend on its tasks, such as its labels. The result
    * is cached until the node changes. By default, all nodes are accepted.
    *
-   * <p>A rejection acts like an unmet constraint. Global services skip the node, and running tasks
-   * leave it as their move policy specifies. An exception only keeps new tasks off the node.
+   * <p>A rejection keeps new tasks off the node, including those of global services. A running task
+   * leaves only if it has no local data and another node takes it, unless {@link #evictsTasks}
+   * returns true. An exception only keeps new tasks off the node.
    */
   default boolean accepts(ServiceSpec spec, Node node) {
     return true;
+  }
+
+  /**
+   * Returns whether a rejection by {@link #accepts} acts like an unmet constraint. Running tasks
+   * then leave the node as their move policy specifies, even if they get no replacement or leave
+   * their local data behind. The result must never change.
+   *
+   * @return true to evict all tasks from a rejected node; the default is false
+   * @since 0.8.0
+   */
+  default boolean evictsTasks() {
+    return false;
   }
 
   /**

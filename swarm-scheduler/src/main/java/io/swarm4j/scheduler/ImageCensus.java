@@ -7,6 +7,7 @@ import io.swarm4j.model.internal.ImageSupport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,10 +46,10 @@ final class ImageCensus {
     return wasMixed || isMixed();
   }
 
-  boolean accepts(Needs needs, Node node) {
+  boolean accepts(Needs needs, Node node, Predicate<Node> eligible) {
     return !isMixed()
         || best.computeIfAbsent(
-                needs, any -> ImageSupport.best(nodes.values(), needs::allow, needs.image()))
+                needs, any -> ImageSupport.best(nodes.values(), eligible, needs.image()))
             .isMetBy(node, needs.image());
   }
 

@@ -32,6 +32,17 @@ final class ModelPlacements implements Placements {
   }
 
   @Override
+  public boolean tolerates(ServiceSpec spec, Node node) {
+    return eligibility.tolerates(spec, node);
+  }
+
+  @Override
+  public String rejectingFilter(ServiceSpec spec, Node node) {
+    Filter filter = eligibility.rejectingFilter(spec, node);
+    return filter == null ? "" : filter.name();
+  }
+
+  @Override
   public @Nullable NodeId firstWithRoom(
       Transaction tx, Service service, Iterable<Node> candidates, List<Task> stopped) {
     ClusterModel model = currentModel.apply(tx);

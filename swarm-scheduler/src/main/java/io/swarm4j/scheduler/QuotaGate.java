@@ -7,6 +7,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -48,9 +49,11 @@ final class QuotaGate {
    */
   private final Map<String, List<Task>> justEnded = new LinkedHashMap<>();
 
+  private final Eligibility eligibility;
   private long turn;
 
-  QuotaGate(State state) {
+  QuotaGate(PlacementOptions options, State state) {
+    this.eligibility = new Eligibility(options.filters());
     for (Scope scope : state.scopes()) {
       state.in(scope.name()).tasks().stream().filter(QuotaGate::waits).forEach(this::note);
     }
@@ -163,7 +166,8 @@ final class QuotaGate {
   }
 
   private ScopeUsage count(String scope, State state) {
-    return new ScopeUsage(state, state.scopeNamed(scope), justEnded.getOrDefault(scope, List.of()));
+    return new ScopeUsage(
+        state, state.scopeNamed(scope), justEnded.getOrDefault(scope, List.of()), eligibility);
   }
 
   private static void explain(Task task, Reason.@Nullable Quota refusal, Transaction tx) {

@@ -49,7 +49,7 @@ final class SchedulingTurns {
     this.control = control;
     this.model = PlacementEngine.newModel(state, options, backlog);
     this.reservations = new PreemptionReservation(model);
-    this.quotas = new QuotaGate(state);
+    this.quotas = new QuotaGate(options, state);
     this.homes = new HomeGate(options, state);
     backlog.attach(model);
     model.load(state);

@@ -12,6 +12,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.QuotaAmounts;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScopeUsage {
   private final State state;
+  private final Eligibility eligibility;
   private final List<Account> accounts = new ArrayList<>();
 
   /**
@@ -72,8 +74,9 @@ final class ScopeUsage {
    * @param justEnded the scope's tasks that terminated in the current transaction, as they were
    *     before they terminated
    */
-  ScopeUsage(State state, @Nullable Scope scope, List<Task> justEnded) {
+  ScopeUsage(State state, @Nullable Scope scope, List<Task> justEnded, Eligibility eligibility) {
     this.state = state;
+    this.eligibility = eligibility;
     if (scope == null) {
       return;
     }
@@ -194,7 +197,7 @@ final class ScopeUsage {
   /**
    * Checks whether a task exists only temporarily during an update, in addition to the service's
    * regular tasks. This applies to canary tasks. It also applies to a task of a global service on a
-   * node that the placement of the service's stable spec does not allow.
+   * node that it must leave under the service's stable spec.
    */
   private boolean isExtra(Task task) {
     Service service = accounts.isEmpty() ? null : state.service(task.serviceId());
@@ -205,6 +208,6 @@ final class ScopeUsage {
     return service.isCanary(task)
         || (node != null
             && !service.spec().mode().isJob()
-            && !service.stable().spec().task().placement().allows(node));
+            && !eligibility.tolerates(service.stable().spec(), node));
   }
 }

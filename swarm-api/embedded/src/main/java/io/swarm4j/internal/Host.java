@@ -346,7 +346,8 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
    */
   public SpecValidator admission(State state, Collection<ServiceSpec> together) {
     return new SpecValidator(state, spec -> nodes.unanswerable(state, spec), together)
-        .withClusterVolumes(options.placement().volumes());
+        .withClusterVolumes(options.placement().volumes())
+        .withEligibility(chain().eligibility());
   }
 
   /** Returns the mutable map from stack name to the warnings of that stack's last deployment. */

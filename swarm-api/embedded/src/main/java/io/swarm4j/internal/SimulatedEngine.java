@@ -30,6 +30,7 @@ import io.swarm4j.network.allocator.Allocator;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.scheduler.PlacementOptions;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.sim.Invariant;
 import io.swarm4j.sim.SimulatedParts;
 import io.swarm4j.sim.internal.RegisterClient;
@@ -116,7 +117,7 @@ public final class SimulatedEngine
 
   @Override
   public boolean readmits(State newest, StoreObject written) {
-    return Readmission.holds(newest, written);
+    return Readmission.holds(newest, written, new Eligibility(placement.filters()));
   }
 
   @Override

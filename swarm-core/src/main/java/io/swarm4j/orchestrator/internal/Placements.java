@@ -19,10 +19,23 @@ import org.jspecify.annotations.Nullable;
 public interface Placements {
   /**
    * Checks whether the constraints and the custom filters allow the tasks of a spec on a node,
-   * whatever the node's load and availability. The result decides where a global service has tasks,
-   * and whether a running task must leave its node.
+   * whatever the node's load and availability. The result decides where a global service gets
+   * tasks, and whether a running task should leave its node.
    */
   boolean allows(ServiceSpec spec, Node node);
+
+  /**
+   * Checks whether a task may stay on its node if leaving would do harm. Unlike {@link #allows},
+   * this ignores the filters that have not opted in to evict tasks.
+   */
+  default boolean tolerates(ServiceSpec spec, Node node) {
+    return allows(spec, node);
+  }
+
+  /** Returns the name of the first custom filter that rejects a node, or an empty string. */
+  default String rejectingFilter(ServiceSpec spec, Node node) {
+    return "";
+  }
 
   /**
    * Returns the first candidate that could take one more task of the service's current spec now, or

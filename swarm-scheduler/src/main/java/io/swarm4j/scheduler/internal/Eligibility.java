@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * filters. The load and the availability of a node play no part. This class is thread-safe.
  */
 public final class Eligibility {
+  /** The rule of a swarm without custom filters. */
+  public static final Eligibility CONSTRAINTS = new Eligibility(List.of());
+
   private final List<Filter> filters;
 
   public Eligibility(List<Filter> filters) {
@@ -22,6 +25,23 @@ public final class Eligibility {
   /** Checks whether the node satisfies the spec's constraints, and no filter rejects the node. */
   public boolean allows(ServiceSpec spec, Node node) {
     return spec.task().placement().allows(node) && rejectingFilter(spec, node) == null;
+  }
+
+  /**
+   * Checks whether the node satisfies the spec's constraints, and no filter that evicts tasks
+   * rejects the node.
+   */
+  public boolean tolerates(ServiceSpec spec, Node node) {
+    return spec.task().placement().allows(node)
+        && filters.stream().noneMatch(filter -> evicts(filter) && rejects(filter, spec, node));
+  }
+
+  private static boolean evicts(Filter filter) {
+    try {
+      return filter.evictsTasks();
+    } catch (RuntimeException | LinkageError fault) {
+      return false;
+    }
   }
 
   /** Returns the first custom filter that rejects the node for the spec, or null if none does. */

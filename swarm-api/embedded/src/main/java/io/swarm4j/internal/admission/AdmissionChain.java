@@ -6,11 +6,14 @@ import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.scheduler.ClusterVolumes;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Authored;
 import io.swarm4j.store.Change;
@@ -81,6 +84,7 @@ public final class AdmissionChain implements AutoCloseable {
   private final Time time;
   private final ClusterVolumes volumes;
   private final StoredBytes bytes;
+  private final Eligibility eligibility;
 
   /**
    * One action for each admission review in progress. The action fails that review when the
@@ -116,7 +120,9 @@ public final class AdmissionChain implements AutoCloseable {
 
   public AdmissionChain(SwarmOptions options, NetworkAccess planes, Loop timers) {
     String thread = "swarm-" + options.name() + "-admission";
-    this.hooks = new AdmissionHooks(options.admission(), options.time(), thread, timers);
+    this.eligibility = new Eligibility(options.placement().filters());
+    this.hooks =
+        new AdmissionHooks(options.admission(), options.time(), thread, timers, eligibility);
     this.planes = planes;
     this.timers = timers;
     this.turns = new ReviewQueue(timers);
@@ -126,7 +132,8 @@ public final class AdmissionChain implements AutoCloseable {
         new StoredBytes(
             options.admission().stream().anyMatch(RestrictedProfile.class::isInstance),
             HeapGuard.of(time),
-            StateCapacity.of(time));
+            StateCapacity.of(time),
+            eligibility);
   }
 
   /**
@@ -224,6 +231,16 @@ public final class AdmissionChain implements AutoCloseable {
     return !hooks.isEmpty();
   }
 
+  /** Returns the scheduler's rule for the nodes on which the tasks of a spec belong. */
+  public Eligibility eligibility() {
+    return eligibility;
+  }
+
+  /** Checks whether the constraints and the custom filters allow the tasks of a spec on a node. */
+  public boolean allows(ServiceSpec spec, Node node) {
+    return eligibility.allows(spec, node);
+  }
+
   StoredBytes storedBytes() {
     return bytes;
   }
@@ -239,7 +256,7 @@ public final class AdmissionChain implements AutoCloseable {
     ReadSet.unrecorded(
         whole,
         () -> {
-          ScopeQuotas.check(whole, changes);
+          ScopeQuotas.check(whole, changes, eligibility);
           bytes.check(whole, changes);
         });
     return result;
@@ -254,6 +271,7 @@ public final class AdmissionChain implements AutoCloseable {
     if (change.after() instanceof Service service) {
       new SpecValidator(state, container -> List.of(), List.of())
           .withClusterVolumes(volumes)
+          .withEligibility(eligibility)
           .storedService((Service) change.before(), service);
     } else if (change.after() instanceof Network network) {
       SpecValidator.storedNetwork(state, network, planes.surroundings(state));

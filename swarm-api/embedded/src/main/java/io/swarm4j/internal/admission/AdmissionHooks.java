@@ -7,6 +7,7 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.internal.Durations;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
@@ -50,8 +51,11 @@ final class AdmissionHooks implements AutoCloseable {
   private final List<Duration> limits;
   private final boolean virtual;
   private final BlockingWork work;
+  private final Eligibility eligibility;
 
-  AdmissionHooks(List<Admission> hooks, Time time, String thread, Loop timers) {
+  AdmissionHooks(
+      List<Admission> hooks, Time time, String thread, Loop timers, Eligibility eligibility) {
+    this.eligibility = eligibility;
     this.hooks = List.copyOf(hooks);
     this.limits = hooks.stream().map(Admission::timeLimit).toList();
     Check check = Check.of("Admission");
@@ -151,7 +155,7 @@ final class AdmissionHooks implements AutoCloseable {
     List<Proposal> left = new ArrayList<>();
     List<Fault> faults = new ArrayList<>();
     for (Proposal proposal : proposals) {
-      HookRequest request = new HookRequest(proposal, state);
+      HookRequest request = new HookRequest(proposal, state, eligibility);
       try {
         hooks.get(index).review(request);
       } catch (InvalidSpecException refused) {

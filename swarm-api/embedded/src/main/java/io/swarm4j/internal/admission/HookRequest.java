@@ -2,6 +2,7 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.Admission.Request;
 import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.View;
 import java.util.Map;
 import java.util.Objects;
@@ -14,11 +15,17 @@ import java.util.function.UnaryOperator;
  */
 final class HookRequest implements Request {
   private final View state;
+  private final Eligibility eligibility;
   private Proposal proposal;
 
-  HookRequest(Proposal proposal, View state) {
+  HookRequest(Proposal proposal, View state, Eligibility eligibility) {
+    this.eligibility = eligibility;
     this.proposal = proposal;
     this.state = state;
+  }
+
+  Eligibility eligibility() {
+    return eligibility;
   }
 
   /** Returns the proposal, including any changes that the hook has made. */

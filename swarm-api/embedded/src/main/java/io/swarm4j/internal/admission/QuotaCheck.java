@@ -10,6 +10,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.QuotaAmounts;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QuotaCheck {
   private final State state;
+  private final Eligibility eligibility;
   private final Collection<ServiceSpec> together;
 
   /**
@@ -33,7 +35,8 @@ public final class QuotaCheck {
    *
    * @param together the services that are created or changed in the same request
    */
-  QuotaCheck(State state, Collection<ServiceSpec> together) {
+  QuotaCheck(State state, Collection<ServiceSpec> together, Eligibility eligibility) {
+    this.eligibility = eligibility;
     this.state = state;
     this.together = together;
   }
@@ -156,6 +159,6 @@ public final class QuotaCheck {
     }
     return spec.mode() instanceof ServiceMode.ReplicatedJob job
         ? Math.min(job.maxConcurrent(), job.totalCompletions())
-        : state.nodes().stream().filter(spec.task().placement()::allows).count();
+        : state.nodes().stream().filter(node -> eligibility.allows(spec, node)).count();
   }
 }

@@ -4,6 +4,7 @@ import io.swarm4j.QuotaUse;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota.Resource;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
@@ -20,18 +21,23 @@ public final class QuotaReport {
     View whole = Confinement.whole(host.view());
     List<QuotaUse> uses = new ArrayList<>();
     if (!host.isTenant()) {
-      uses.addAll(new QuotaCheck(whole.in(Scope.DEFAULT), List.of()).uses());
+      uses.addAll(
+          new QuotaCheck(whole.in(Scope.DEFAULT), List.of(), host.chain().eligibility()).uses());
     }
     whole.scopes().stream()
         .filter(scope -> host.whole() == host || scope.id().equals(host.scopeId()))
         .filter(scope -> !scope.isRemoved())
         .sorted(Comparator.comparing(Scope::name))
-        .forEach(scope -> uses.addAll(of(whole, scope, host.chain().storedBytes())));
+        .forEach(
+            scope ->
+                uses.addAll(
+                    of(whole, scope, host.chain().storedBytes(), host.chain().eligibility())));
     return List.copyOf(uses);
   }
 
-  private static List<QuotaUse> of(View whole, Scope scope, StoredBytes bytes) {
-    QuotaUsage usage = ScopeQuotas.usage(whole, scope);
+  private static List<QuotaUse> of(
+      View whole, Scope scope, StoredBytes bytes, Eligibility eligibility) {
+    QuotaUsage usage = ScopeQuotas.usage(whole, scope, eligibility);
     List<QuotaUse> uses = new ArrayList<>();
     for (Resource resource : Resource.values()) {
       long limit =

@@ -23,6 +23,7 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import java.util.Collection;
 import java.util.Comparator;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuotaUsage {
   private final State state;
+  private final Eligibility eligibility;
   private final Map<Resource, Long> amounts = new EnumMap<>(Resource.class);
   private final Set<String> volumeNames = new HashSet<>();
 
@@ -58,7 +60,8 @@ final class QuotaUsage {
    */
   private final Set<String> expectedJobs = new HashSet<>();
 
-  QuotaUsage(State whole, Collection<StoreObject> objects) {
+  QuotaUsage(State whole, Collection<StoreObject> objects, Eligibility eligibility) {
+    this.eligibility = eligibility;
     this.state = whole;
     for (StoreObject object : objects) {
       if (object instanceof Service service && !service.isRemoved()) {
@@ -115,7 +118,9 @@ final class QuotaUsage {
   private void add(Service service) {
     ServiceSpec spec = service.spec();
     boolean expected = expectedJobs.contains(service.name().toLowerCase(Locale.ROOT));
-    long tasks = Math.max(tasks(state, service), expected ? slots(state, spec) : 0);
+    long tasks =
+        Math.max(
+            tasks(state, eligibility, service), expected ? slots(state, eligibility, spec) : 0);
     Hold hold = service.hold();
     ServiceSpec stable = hold == null ? null : service.specAt(hold.stableVersion());
     List<ServiceSpec> running =
@@ -134,13 +139,17 @@ final class QuotaUsage {
               // about to stop.
               .limit(tasks)
               .reduce(0L, QuotaAmounts::sum);
-      long back = wayBack == null ? 0 : product(slots(state, wayBack), ofTask(wayBack, resource));
+      long back =
+          wayBack == null
+              ? 0
+              : product(slots(state, eligibility, wayBack), ofTask(wayBack, resource));
       // While an update waits for jobs, canaries or approval, the quota must also cover the
       // previous spec. All tasks except the canaries still run that spec, and aborting the update
       // returns to it.
       if (stable != null) {
-        long slots = Math.max(slots(state, spec), slots(state, stable));
-        long canaries = product(Math.max(0, canaries(state, service) - 1), ofTask(spec, resource));
+        long slots = Math.max(slots(state, eligibility, spec), slots(state, eligibility, stable));
+        long canaries =
+            product(Math.max(0, canaries(state, eligibility, service) - 1), ofTask(spec, resource));
         back = Math.max(back, sum(product(slots, ofTask(stable, resource)), canaries));
       }
       add(resource, Math.max(wanted, Math.max(present, back)));
@@ -150,7 +159,7 @@ final class QuotaUsage {
     for (Mount mount : spec.task().container().mounts()) {
       String source = mount.type() == Mount.MountType.VOLUME ? mount.source() : null;
       if (source != null && source.contains("{{")) {
-        slotVolumes.merge(service.name(), slots(state, spec), Long::sum);
+        slotVolumes.merge(service.name(), slots(state, eligibility, spec), Long::sum);
       } else if (source != null) {
         volumeNames.add(source);
       }
@@ -193,9 +202,9 @@ final class QuotaUsage {
    * all runs that may be active at the same time. For other services, it covers the replicas and
    * all but one of the extra tasks that an update or rollback runs beside them.
    */
-  static long tasks(State whole, Service service) {
+  static long tasks(State whole, Eligibility eligibility, Service service) {
     ServiceSpec spec = service.spec();
-    long slots = slots(whole, spec);
+    long slots = slots(whole, eligibility, spec);
     if (spec.mode().isJob()) {
       return product(slots, runs(service));
     }
@@ -203,12 +212,14 @@ final class QuotaUsage {
     // that a scope that has reached its quota can still update a service without downtime.
     long extra =
         Math.max(extra(spec.effectiveUpdate(), slots), extra(spec.effectiveRollback(), slots));
-    return slots + Math.max(0, Math.max(extra, canaries(whole, service)) - 1);
+    return slots + Math.max(0, Math.max(extra, canaries(whole, eligibility, service)) - 1);
   }
 
-  private static long canaries(State whole, Service service) {
+  private static long canaries(State whole, Eligibility eligibility, Service service) {
     ServiceSpec spec = service.spec();
-    return service.hold() == null ? 0 : spec.effectiveUpdate().canariesOf((int) slots(whole, spec));
+    return service.hold() == null
+        ? 0
+        : spec.effectiveUpdate().canariesOf((int) slots(whole, eligibility, spec));
   }
 
   private static long extra(UpdatePolicy policy, long slots) {
@@ -218,13 +229,14 @@ final class QuotaUsage {
     return policy.parallelism() == 0 ? slots : Math.min(slots, policy.parallelism());
   }
 
-  private static long slots(State whole, ServiceSpec spec) {
+  private static long slots(State whole, Eligibility eligibility, ServiceSpec spec) {
     if (spec.mode() instanceof ServiceMode.Replicated replicated) {
       return replicated.replicas();
     }
     return spec.mode() instanceof ServiceMode.ReplicatedJob job
         ? Math.min(job.maxConcurrent(), job.totalCompletions())
-        : Math.max(1, whole.nodes().stream().filter(spec.task().placement()::allows).count());
+        : Math.max(
+            1, whole.nodes().stream().filter(node -> eligibility.allows(spec, node)).count());
   }
 
   /**

@@ -10,6 +10,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import java.util.List;
@@ -35,7 +36,7 @@ public final class Readmission {
    * @return false if the object is invalid, or if this method cannot validate it. The request must
    *     then be run again, and that run reports any error
    */
-  public static boolean holds(State whole, StoreObject made) {
+  public static boolean holds(State whole, StoreObject made, Eligibility eligibility) {
     if (made instanceof Scope scope) {
       return whole.scope(scope.id()) != null || whole.scopeNamed(scope.name()) == null;
     }
@@ -46,9 +47,9 @@ public final class Readmission {
         RecordLimits.check(state, record);
         return true;
       }
-      ScopeQuotas.check(whole, List.of(new Change(present, made)));
+      ScopeQuotas.check(whole, List.of(new Change(present, made)), eligibility);
       if (made instanceof Service service) {
-        service(state, (Service) present, service);
+        service(state, (Service) present, service, eligibility);
         return true;
       }
       if (made instanceof Network network && present == null) {
@@ -70,10 +71,12 @@ public final class Readmission {
             && after.spec().role() == before.spec().role());
   }
 
-  private static void service(State state, @Nullable Service before, Service after) {
+  private static void service(
+      State state, @Nullable Service before, Service after, Eligibility eligibility) {
     // Validates the spec without checking whether the nodes can execute its health probes. The
     // follower that forwarded the request has already checked that.
-    SpecValidator admission = new SpecValidator(state, container -> List.of(), List.of());
+    SpecValidator admission =
+        new SpecValidator(state, container -> List.of(), List.of()).withEligibility(eligibility);
     if (before == null) {
       admission.newService(after.spec());
     } else if (!after.isRemoved()) {

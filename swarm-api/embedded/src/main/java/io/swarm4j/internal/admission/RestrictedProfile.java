@@ -14,6 +14,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.scheduler.internal.Eligibility;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -111,7 +112,7 @@ public record RestrictedProfile(
     Check check = new RestrictedFields(this, request, spec).check();
     if (isolates && spec instanceof ServiceSpec service) {
       check.that(
-          runsInContainers(request.state().nodes(), service),
+          runsInContainers(request, service),
           Fault.Code.UNSUPPORTED,
           "task.container.image",
           service.task().container().image(),
@@ -125,13 +126,19 @@ public record RestrictedProfile(
    * Returns whether the tasks of a service are certain to run in containers. This requires that at
    * least one eligible node can pull images. It also requires that no eligible node has registered
    * local code under the image's name. The scheduler would prefer such a node, and the task would
-   * run there without a container.
+   * run there without a container. Only a filter that evicts tasks rules a node out, because other
+   * filters may reject a node just while it is busy.
    */
-  private static boolean runsInContainers(List<Node> all, ServiceSpec spec) {
+  private static boolean runsInContainers(Request request, ServiceSpec spec) {
+    Eligibility eligibility =
+        request instanceof HookRequest own ? own.eligibility() : Eligibility.CONSTRAINTS;
     String image = ImageSupport.normalized(spec.task().container().image());
     List<Node> described =
-        all.stream().filter(node -> !node.description().platform().os().isEmpty()).toList();
-    List<Node> allowed = described.stream().filter(spec.task().placement()::allows).toList();
+        request.state().nodes().stream()
+            .filter(node -> !node.description().platform().os().isEmpty())
+            .toList();
+    List<Node> allowed =
+        described.stream().filter(node -> eligibility.tolerates(spec, node)).toList();
     boolean pulled = false;
     for (Node node : allowed.isEmpty() ? described : allowed) {
       Images images = node.description().images();

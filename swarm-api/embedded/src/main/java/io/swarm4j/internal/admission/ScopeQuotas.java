@@ -14,6 +14,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
@@ -35,14 +36,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScopeQuotas {
   private final State state;
+  private final Eligibility eligibility;
   private final Scope scope;
   private final List<Change> changes;
   private final Check check = Check.of("quota");
 
-  private ScopeQuotas(State state, Scope scope, List<Change> changes) {
+  private ScopeQuotas(State state, Scope scope, List<Change> changes, Eligibility eligibility) {
     this.state = state;
     this.scope = scope;
     this.changes = changes;
+    this.eligibility = eligibility;
   }
 
   /**
@@ -50,7 +53,7 @@ final class ScopeQuotas {
    *
    * @param whole the state of all scopes, with or without the changes applied
    */
-  static void check(State whole, List<Change> changes) {
+  static void check(State whole, List<Change> changes, Eligibility eligibility) {
     Map<String, List<Change>> byScope = new LinkedHashMap<>();
     for (Change change : changes) {
       StoreObject object = change.latest();
@@ -64,14 +67,17 @@ final class ScopeQuotas {
     for (Map.Entry<String, List<Change>> own : byScope.entrySet()) {
       Scope scope = whole.scopeNamed(own.getKey());
       if (scope != null && !scope.quota().limits().isEmpty()) {
-        new ScopeQuotas(whole, scope, own.getValue()).check();
+        new ScopeQuotas(whole, scope, own.getValue(), eligibility).check();
       }
     }
   }
 
   /** Returns the current usage of a scope, as the check of a request would count it. */
-  static QuotaUsage usage(State whole, Scope scope) {
-    return new QuotaUsage(whole, new ScopeQuotas(whole, scope, List.of()).members(Change::after));
+  static QuotaUsage usage(State whole, Scope scope, Eligibility eligibility) {
+    return new QuotaUsage(
+        whole,
+        new ScopeQuotas(whole, scope, List.of(), eligibility).members(Change::after),
+        eligibility);
   }
 
   private void check() {
@@ -80,10 +86,10 @@ final class ScopeQuotas {
         requireCountable((Service) change.before(), service);
       }
     }
-    QuotaUsage after = new QuotaUsage(state, members(Change::after));
+    QuotaUsage after = new QuotaUsage(state, members(Change::after), eligibility);
     Map<Resource, Long> limits = scope.quota().limits();
     if (limits.entrySet().stream().anyMatch(most -> after.of(most.getKey()) > most.getValue())) {
-      QuotaUsage before = new QuotaUsage(state, members(Change::before));
+      QuotaUsage before = new QuotaUsage(state, members(Change::before), eligibility);
       limits.forEach(
           (resource, most) -> checkLimit(resource, most, before.of(resource), after.of(resource)));
     }
@@ -112,7 +118,9 @@ final class ScopeQuotas {
    */
   private void requireCountable(@Nullable Service before, Service after) {
     boolean grows =
-        before == null || QuotaUsage.tasks(state, after) > QuotaUsage.tasks(state, before);
+        before == null
+            || QuotaUsage.tasks(state, eligibility, after)
+                > QuotaUsage.tasks(state, eligibility, before);
     for (Resource resource : List.of(Resource.CPU, Resource.MEMORY, Resource.TASKS)) {
       String lack = missingBound(after.spec(), resource);
       boolean hadIt = before != null && missingBound(before.spec(), resource) != null;

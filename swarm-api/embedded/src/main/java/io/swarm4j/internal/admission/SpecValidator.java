@@ -30,6 +30,7 @@ import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.network.ports.PortConflicts;
 import io.swarm4j.orchestrator.DependencyCycle;
 import io.swarm4j.scheduler.ClusterVolumes;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
 import java.util.ArrayDeque;
@@ -62,6 +63,7 @@ public final class SpecValidator {
   private final TemplateCheck templates;
   private final Map<String, ServiceSpec> together = new HashMap<>();
   private boolean clusterVolumes;
+  private Eligibility eligibility = Eligibility.CONSTRAINTS;
 
   /**
    * Creates a validator for the given state.
@@ -88,6 +90,12 @@ public final class SpecValidator {
    */
   public SpecValidator withClusterVolumes(ClusterVolumes volumes) {
     clusterVolumes = !ClusterVolumes.NONE.equals(volumes);
+    return this;
+  }
+
+  /** Sets the rule by which quotas count the nodes of a global service. Returns this validator. */
+  public SpecValidator withEligibility(Eligibility rule) {
+    eligibility = rule;
     return this;
   }
 
@@ -198,7 +206,7 @@ public final class SpecValidator {
     ReleaseCheck.check(check, spec, before, this::specNamed, together.isEmpty());
     size(spec, before, check);
     mounts(spec, before, check);
-    new QuotaCheck(state, together.values()).check(check, spec, before);
+    new QuotaCheck(state, together.values(), eligibility).check(check, spec, before);
     return check;
   }
 

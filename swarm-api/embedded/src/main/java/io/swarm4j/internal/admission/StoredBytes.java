@@ -12,6 +12,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.model.internal.QuotaAmounts;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.EntrySize;
@@ -48,7 +49,7 @@ final class StoredBytes {
   private final boolean restricted;
   private final HeapGuard heap;
   private final StateCapacity capacity;
-  private final TaskCopies taskCopies = new TaskCopies();
+  private final TaskCopies taskCopies;
 
   /**
    * Caches the encoded sizes of large objects, so that they are not encoded again for every
@@ -56,7 +57,8 @@ final class StoredBytes {
    */
   private final Map<Id, Size> sizes = new ConcurrentHashMap<>();
 
-  StoredBytes(boolean restricted, HeapGuard heap, StateCapacity capacity) {
+  StoredBytes(boolean restricted, HeapGuard heap, StateCapacity capacity, Eligibility eligibility) {
+    this.taskCopies = new TaskCopies(eligibility);
     this.restricted = restricted;
     this.heap = heap;
     this.capacity = capacity;

@@ -18,6 +18,7 @@ import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
 import java.lang.ref.WeakReference;
@@ -68,6 +69,12 @@ final class TaskCopies {
    */
   private final Map<Key, Expansion> expansions = new ConcurrentHashMap<>();
 
+  private final Eligibility eligibility;
+
+  TaskCopies(Eligibility eligibility) {
+    this.eligibility = eligibility;
+  }
+
   /**
    * Estimates how many bytes the nodes need for the secrets, configs and expanded templates of a
    * service's tasks. The estimate covers the existing tasks and the tasks that are still to be
@@ -86,7 +93,8 @@ final class TaskCopies {
                         contentOf(task), content -> ofTask(own, service, content)))
             .sorted(Comparator.reverseOrder())
             .toList();
-    long wanted = service.isRemoved() ? 0 : Math.max(1, QuotaUsage.tasks(whole, service));
+    long wanted =
+        service.isRemoved() ? 0 : Math.max(1, QuotaUsage.tasks(whole, eligibility, service));
     long next =
         versionsToCome(service)
             .map(version -> ofTask(own, service, new Content(version, List.of())))

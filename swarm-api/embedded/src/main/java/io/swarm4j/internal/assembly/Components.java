@@ -28,6 +28,7 @@ import io.swarm4j.orchestrator.Updater;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.scheduler.Rebalancer;
 import io.swarm4j.scheduler.Scheduler;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Log;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
@@ -61,8 +62,16 @@ public final class Components {
       List<Reconciler> first) {
     List<Reconciler> all = new ArrayList<>(first);
     all.addAll(of(network.allocation(), placement));
+    Eligibility eligibility = new Eligibility(placement.filters());
     ManagerAssembly assembly =
-        new ManagerAssembly(time, loop, time.newChance(), log, network, Readmission::holds, all);
+        new ManagerAssembly(
+            time,
+            loop,
+            time.newChance(),
+            log,
+            network,
+            (state, made) -> Readmission.holds(state, made, eligibility),
+            all);
     network.follow(assembly.manager());
     return assembly.packingHistoryOn(thread + "-history");
   }

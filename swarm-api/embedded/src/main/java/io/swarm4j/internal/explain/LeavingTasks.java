@@ -92,7 +92,7 @@ public final class LeavingTasks {
     Task successor = successor(task);
     return (successor != null && Objects.requireNonNull(successor.takeover()).isMove())
         || (policy.onPlacementChange() != OnPlacementChange.NEW_TASKS
-            && !eligibility.allows(service.spec(), node));
+            && !eligibility.tolerates(service.spec(), node));
   }
 
   private @Nullable Task successor(Task task) {

@@ -172,7 +172,9 @@ public final class ServiceProblems {
       return;
     }
     List<Node> fit =
-        view.nodes().stream().filter(service.spec().task().placement()::allows).toList();
+        view.nodes().stream()
+            .filter(node -> Eligibility.CONSTRAINTS.allows(service.spec(), node))
+            .toList();
     String text =
         fit.isEmpty()
             ? Obstacles.unsatisfied(service.spec().task().placement())

@@ -238,7 +238,7 @@ public record TaskTally(
     }
     int nodes = 0;
     Service stable = service.stable();
-    ImageNodes images = new ImageNodes(view.nodes(), stable.spec().task());
+    ImageNodes images = new ImageNodes(view.nodes(), stable.spec(), eligibility::allows);
     for (Node node : view.nodes()) {
       nodes += isWanted(view, eligibility, stable, node, images) ? 1 : 0;
     }
@@ -255,18 +255,20 @@ public record TaskTally(
                 eligibility,
                 service,
                 node,
-                new ImageNodes(view.nodes(), service.spec().task())));
+                new ImageNodes(view.nodes(), service.spec(), eligibility::allows)));
   }
 
   /**
-   * Returns whether a global service should have a task on the node. A node that is paused or lacks
-   * the image counts only if it already has a task.
+   * Returns whether a global service should have a task on the node. A node that is paused, is
+   * rejected by a filter or lacks the image counts only if it already has a task.
    */
   private static boolean isWanted(
       View view, Eligibility eligibility, Service service, Node node, ImageNodes images) {
     return !node.mustBeEmpty()
-        && eligibility.allows(service.spec(), node)
-        && ((node.spec().availability() != Availability.PAUSE && images.test(node))
+        && eligibility.tolerates(service.spec(), node)
+        && ((eligibility.allows(service.spec(), node)
+                && node.spec().availability() != Availability.PAUSE
+                && images.test(node))
             || view.tasksIn(service.id(), new SlotKey.OnNode(node.id())).stream()
                 .anyMatch(Task::isDesiredAlive));
   }

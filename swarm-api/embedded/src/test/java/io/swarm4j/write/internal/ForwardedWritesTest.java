@@ -21,6 +21,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.MemoryLog;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
@@ -44,7 +45,9 @@ import org.junit.jupiter.api.Test;
 class ForwardedWritesTest {
   private final VirtualTime time = new VirtualTime(11);
   private final AppliedRequestIds applied = new AppliedRequestIds();
-  private final ForwardedWrites forwarded = new ForwardedWrites(Readmission::holds, applied);
+  private final ForwardedWrites forwarded =
+      new ForwardedWrites(
+          (newest, made) -> Readmission.holds(newest, made, Eligibility.CONSTRAINTS), applied);
   private final Manager leader =
       new Manager(
           time.newLoop("leader"),

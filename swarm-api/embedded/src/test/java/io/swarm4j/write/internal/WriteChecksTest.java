@@ -20,6 +20,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.MemoryLog;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
@@ -209,7 +210,11 @@ class WriteChecksTest {
 
     Leader(Set<WriteCheck> checks) {
       AppliedRequestIds applied = new AppliedRequestIds();
-      forwarded = new ForwardedWrites(Readmission::holds, applied, checks);
+      forwarded =
+          new ForwardedWrites(
+              (newest, made) -> Readmission.holds(newest, made, Eligibility.CONSTRAINTS),
+              applied,
+              checks);
       manager =
           new Manager(
               time.newLoop("leader"),

@@ -1,5 +1,7 @@
 package io.swarm4j.node.internal.membership;
 
+import java.util.function.BiPredicate;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
@@ -60,7 +62,7 @@ public final class Departures {
    * <p>If an operator has paused or drained the node, its availability is not changed. The node is
    * also not drained if no other node can take tasks.
    */
-  public static Drained drain(Transaction tx, NodeId id, DrainRequest request) {
+  public static Drained drain(Transaction tx, NodeId id, DrainRequest request, BiPredicate<ServiceSpec, Node> eligibility) {
     Node node = tx.node(id);
     if (node == null) {
       return new Drained(false, false, List.of());
@@ -72,15 +74,14 @@ public final class Departures {
     return new Drained(
         spec.availability() == Availability.DRAIN,
         isDrainedForItsStop(spec),
-        tx.tasksOn(id).stream().filter(task -> cannotMove(tx, task)).map(Task::id).toList());
+        tx.tasksOn(id).stream().filter(task -> cannotMove(tx, task, eligibility)).map(Task::id).toList());
   }
 
   /**
-   * Returns whether a task cannot move to another node, because of its local data or its placement
-   * constraints. Nodes that are down or full count as possible targets, because they may become
+   * Returns whether a task cannot move to another node, because of its local data, its placement constraints or a custom filter. Nodes that are down or full count as possible targets, because they may become
    * available during the drain.
    */
-  private static boolean cannotMove(State state, Task task) {
+  private static boolean cannotMove(State state, Task task, BiPredicate<ServiceSpec, Node> eligibility) {
     Service service = state.service(task.serviceId());
     if (service == null || !task.isDesiredAlive()) {
       return false;
@@ -89,7 +90,7 @@ public final class Departures {
     return LocalData.onlyHome(state, service.id(), spec, task.slot()) != null
         || state.nodes().stream()
             .filter(other -> !other.id().equals(task.nodeId()))
-            .noneMatch(spec.task().placement()::allows);
+            .noneMatch(other -> eligibility.test(spec, other));
   }
 
   private static NodeSpec drained(Transaction tx, Node node) {
