@@ -103,6 +103,7 @@ class ArchitectureTest {
             .should()
             .callMethod(Times.class, "sleep", long.class)
             .because("all other code must also run on virtual time"),
-        Rules.onlyEligibilityDecidesPlacement(), Rules.engineLeavesTheJvmToItsHost());
+        Rules.onlyEligibilityDecidesPlacement(),
+        Rules.engineLeavesTheJvmToItsHost());
   }
 }

@@ -1,10 +1,9 @@
 package io.swarm4j.architecture;
 
-import java.util.function.Predicate;
-import io.swarm4j.model.Node;
-import io.swarm4j.model.Placement;
 import io.swarm4j.dispatcher.Orphans;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Placement;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
@@ -32,6 +31,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -224,10 +224,14 @@ final class Offender {
     }
   }
 
-/** Decides a placement without the custom filters. */
-static final class Placer {
- boolean byCall(Placement placement, Node node) { return placement.allows(node); }
+  /** Decides a placement without the custom filters. */
+  static final class Placer {
+    boolean byCall(Placement placement, Node node) {
+      return placement.allows(node);
+    }
 
- Predicate<Node> byReference(Placement placement) { return placement::allows; }
-}
+    Predicate<Node> byReference(Placement placement) {
+      return placement::allows;
+    }
+  }
 }

@@ -1,6 +1,5 @@
 package io.swarm4j.architecture;
 
-import io.swarm4j.model.Placement;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -20,6 +19,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Constraint;
+import io.swarm4j.model.Placement;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
 import io.swarm4j.model.TaskStatus;
@@ -96,16 +96,26 @@ final class Rules {
   }
 
   /**
- * Forbids calls of and references to {@code Placement.allows}, which ignores custom filters. {@code OutdatedTasks} compares two specs,
- * {@code Scheduling} stands in for a missing scheduler, and the simulator's oracles are independent on purpose.
- */
-static ArchRule onlyEligibilityDecidesPlacement() {
-  return noClasses().that().haveNameNotMatching(".*\\.(Eligibility|OutdatedTasks|Scheduling\\$ConstraintsOnly|sim\\.Vacancies|sim\\.QuotasAreKept)")
-    .should().accessTargetWhere(DescribedPredicate.describe("the target is Placement.allows", access -> access.getTargetOwner().isEquivalentTo(Placement.class) && access.getName().equals("allows")))
-    .because("only Eligibility and Placements also ask the custom filters");
-}
+   * Forbids calls of and references to {@code Placement.allows}, which ignores custom filters.
+   * {@code OutdatedTasks} compares two specs, {@code Scheduling} stands in for a missing scheduler,
+   * and the simulator's oracles are independent on purpose.
+   */
+  static ArchRule onlyEligibilityDecidesPlacement() {
+    return noClasses()
+        .that()
+        .haveNameNotMatching(
+            ".*\\.(Eligibility|OutdatedTasks|Scheduling\\$ConstraintsOnly|sim\\.Vacancies|sim\\.QuotasAreKept)")
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "the target is Placement.allows",
+                access ->
+                    access.getTargetOwner().isEquivalentTo(Placement.class)
+                        && access.getName().equals("allows")))
+        .because("only Eligibility and Placements also ask the custom filters");
+  }
 
-static ArchRule noCyclesInCore() {
+  static ArchRule noCyclesInCore() {
     return slices().assignedFrom(new CorePackages()).should().beFreeOfCycles();
   }
 

@@ -51,9 +51,13 @@ class RulesTest {
         .endsWith("ignores added");
   }
 
-  @Test void aPlacementWithoutTheFiltersIsFound() { assertThat(violations(Rules.onlyEligibilityDecidesPlacement(), Offender.Placer.class)).hasSize(2); }
+  @Test
+  void aPlacementWithoutTheFiltersIsFound() {
+    assertThat(violations(Rules.onlyEligibilityDecidesPlacement(), Offender.Placer.class))
+        .hasSize(2);
+  }
 
-@Test
+  @Test
   void endingTheJvmIsFound() {
     assertThat(violations(Rules.engineLeavesTheJvmToItsHost(), Offender.Host.class)).hasSize(4);
   }

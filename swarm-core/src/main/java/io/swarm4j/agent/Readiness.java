@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
@@ -9,6 +10,8 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -21,15 +24,27 @@ import org.jspecify.annotations.Nullable;
  * closed normally does not delay the task, and is only noted in the status. A task that never opens
  * such a port therefore still reaches {@code RUNNING}.
  *
+ * <p>While the container is paused, its checks are suspended and the task is not ready.
+ *
  * <p>This class owns the task's {@link HealthChecks} and {@link PortWatch}, and is confined to the
  * agent's loop.
  */
 final class Readiness implements HealthChecks.Listener {
+  /**
+   * How long a paused task stays ready. During a short pause, as for {@code docker commit}, its
+   * clients wait instead of being refused.
+   */
+  private static final Duration SHORT_PAUSE = Duration.ofSeconds(1);
+
   private final Loop loop;
   private final TaskRun run;
   private @Nullable HealthChecks health;
   private @Nullable PortWatch ports;
   private boolean passedChecks;
+  private boolean paused;
+  private boolean closed;
+  private @Nullable TaskHealth beforePause;
+  private Timer withdrawal = Timer.NONE;
 
   Readiness(Loop loop, TaskRun run) {
     this.loop = loop;
@@ -78,9 +93,35 @@ final class Readiness implements HealthChecks.Listener {
    * RUNNING} once it has passed the checks.
    */
   void watch(Container container) {
+    ports = new PortWatch(loop, container, run.assignment().service(), this::update);
+    startChecks(container, run.status());
+    if (container instanceof LastingContainer lasting) {
+      lasting.onPause(now -> loop.execute(() -> followPause(container, now)));
+    }
+  }
+
+  private void followPause(Container container, boolean now) {
+    if (closed || paused == now) {
+      return;
+    }
+    paused = now;
+    if (paused) {
+      stopChecks();
+      beforePause = run.status().health();
+      withdrawal = loop.schedule(SHORT_PAUSE, this::withdraw);
+    } else {
+      withdrawal.cancel();
+      startChecks(container, run.status().withHealth(beforePause));
+    }
+  }
+
+  private void withdraw() {
+    TaskHealth last = Objects.requireNonNullElse(beforePause, TaskHealth.PASSED);
+    changed(new TaskHealth(last.state(), false, last.failingStreak(), last.log()));
+  }
+
+  private void startChecks(Container container, TaskStatus status) {
     ServiceSpec service = run.assignment().service();
-    ports = new PortWatch(loop, container, service, this::update);
-    TaskStatus status = run.status();
     boolean passed = status.state() == TaskState.RUNNING;
     TaskHealth known =
         passed ? Objects.requireNonNullElse(status.health(), TaskHealth.PASSED) : null;
@@ -88,6 +129,10 @@ final class Readiness implements HealthChecks.Listener {
         run.assignment().task().takeover() != null || service.effectiveUpdate().canaries() > 0;
     HealthChecks checks = HealthChecks.of(loop, container, service, known, onTrial, this);
     if (checks == null) {
+      if (run.status().health()
+          != null) { // A task without checks has a health only while it is paused.
+        run.report(status.withHealth(null));
+      }
       passed();
       return;
     }
@@ -156,9 +201,15 @@ final class Readiness implements HealthChecks.Listener {
   }
 
   void close() {
+    closed = true;
+    withdrawal.cancel();
     if (ports != null) {
       ports.close();
     }
+    stopChecks();
+  }
+
+  private void stopChecks() {
     if (health != null) {
       health.close();
       health = null;

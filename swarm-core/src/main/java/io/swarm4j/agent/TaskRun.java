@@ -325,11 +325,22 @@ final class TaskRun {
 
   private void replaceAtDefect(Container running) {
     if (running instanceof LastingContainer lasting) {
+      if (!assignment().service().mode().isJob()) {
+        lasting.restartsOn(assignment().service().task().effectiveRestart().condition());
+      }
       then(lasting.defect(), this::replace);
     }
   }
 
   private void replace(String defect) {
+    if (isOver()
+        && !stopping
+        && defect.equals(TaskEnds.STARTED_AGAIN)
+        && !assignment().service().mode().isJob()) {
+      // The operator wants the service to run, so the exit no longer counts as the task's result.
+      TaskState state = status.state() == TaskState.COMPLETE ? TaskState.SHUTDOWN : status.state();
+      report(status.withState(state).because(new Reason.NodeLost(agent.node(), defect), defect));
+    }
     if (isOver() || stopping || desired.isAfter(TaskState.COMPLETE)) {
       return;
     }

@@ -73,6 +73,7 @@ final class NodeLiveness {
   private static final Duration SPREAD_PER_SESSION = Duration.ofMillis(2);
 
   private static final int MAX_REGISTRATIONS = 3;
+  private static final Duration MAX_UNFIT_SILENCE = Duration.ofSeconds(15);
 
   private final Store store;
   private final NeededImages images;
@@ -81,6 +82,10 @@ final class NodeLiveness {
   private final Map<NodeId, ArrayDeque<MonotonicTime>> registrations = new LinkedHashMap<>();
   private final Map<NodeId, MonotonicTime> disconnectedAt = new HashMap<>();
   private final Map<NodeId, Restart> restarts = new HashMap<>();
+
+  /** When each node without a session has last reported that its runtime is unavailable. */
+  private final Map<NodeId, MonotonicTime> unfitAt = new HashMap<>();
+
   private final Deque<NodeId> unmarked = new ArrayDeque<>();
   private final ReconnectGrace reconnectGrace;
   private final SilenceTimers silence;
@@ -109,6 +114,7 @@ final class NodeLiveness {
   void opened(Session session) {
     disconnectedAt.remove(session.node);
     restarts.remove(session.node);
+    unfitAt.remove(session.node);
     session.lastContact = MonotonicTime.now(loop);
     watch(session, grace(DockerTiming.GRACE_BEATS));
     silence.renew(session.node, timing());
@@ -207,6 +213,7 @@ final class NodeLiveness {
     if (node == null || sessions.isConnected(id)) {
       return;
     }
+    unfitAt.put(id, MonotonicTime.now(loop));
     NodeStatus status = node.status();
     boolean known = status.state() == NodeState.DOWN || status.state() == NodeState.DISCONNECTED;
     if (!known) {
@@ -405,12 +412,29 @@ final class NodeLiveness {
           timing().reconnect().minus(waited),
           tx -> {
             Node then = tx.node(node.id());
-            if (then != null && then.status().equals(node.status())) {
+            if (then == null || !then.status().equals(node.status())) {
+              return;
+            }
+            if (isAloneAndWaitsForRuntime(tx, node)) {
+              disconnectedAt.remove(node.id());
+              awaitReconnect(node);
+            } else {
               String why = node.status().message();
               mark(tx, node.id(), NodeState.DOWN, why.equals(SEEKING) ? SILENT : why);
             }
           });
     }
+  }
+
+  /**
+   * Checks whether the only node of a swarm is alive and lacks only its runtime. Such a node is not
+   * marked as down, because its containers may still run, and no other node could take their tasks.
+   */
+  private boolean isAloneAndWaitsForRuntime(Transaction tx, Node node) {
+    MonotonicTime reported = unfitAt.get(node.id());
+    return reported != null
+        && reported.plus(MAX_UNFIT_SILENCE).isAfter(MonotonicTime.now(loop))
+        && tx.nodes().size() == 1;
   }
 
   /**
@@ -472,6 +496,7 @@ final class NodeLiveness {
     forgetRegistrations(node);
     disconnectedAt.remove(node);
     restarts.remove(node);
+    unfitAt.remove(node);
     silence.cancel(node);
   }
 

@@ -10,6 +10,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Redactor;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.TaskErrors;
 import java.util.HashSet;
@@ -56,7 +57,7 @@ final class StatusMerge {
     if (task == null
         || !node.equals(task.nodeId())
         || reported.state().isBefore(task.state())
-        || task.state().isTerminal()) {
+        || (task.state().isTerminal() && !reopensSlot(tx, task, reported))) {
       return;
     }
     TaskStatus merged =
@@ -67,6 +68,16 @@ final class StatusMerge {
     if (!merged.equals(task.status())) {
       tx.put(task.withStatus(merged));
     }
+  }
+
+  /**
+   * Checks whether an operator has started the container of an ended task that has no successor.
+   * This is the only report that amends an end.
+   */
+  private static boolean reopensSlot(Transaction tx, Task task, TaskStatus reported) {
+    return TaskEnds.isStartedAgain(reported)
+        && tx.tasksIn(task.serviceId(), task.slot()).stream()
+            .noneMatch(other -> other.generation() > task.generation());
   }
 
   /**

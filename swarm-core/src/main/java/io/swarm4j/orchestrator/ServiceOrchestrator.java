@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayDeque;
@@ -102,6 +103,8 @@ public final class ServiceOrchestrator implements Reconciler {
       if (before != null && before.isDesiredAlive()) {
         refill(before, tx);
       }
+    } else if (!after.isDesiredAlive() && TaskEnds.isStartedAgain(after.status())) {
+      refill(after, tx);
     } else if (after.isDesiredAlive()
         ? after.state().isTerminal() || cameToLostNode(before, after, tx) || isBack(before, after)
         : hasCompleted(before, after)) {
@@ -126,7 +129,10 @@ public final class ServiceOrchestrator implements Reconciler {
     return before != null && LostNodes.isCutOff(before) && !LostNodes.isCutOff(after);
   }
 
-  /** Queues the repair of a slot whose task was deleted while it should still have been running. */
+  /**
+   * Queues the repair of a slot whose task was deleted while it should still have been running, or
+   * has been started again at the engine.
+   */
   private void refill(Task deleted, Transaction tx) {
     if (deleted.slot() instanceof SlotKey.OnNode) {
       touch(deleted, tx);

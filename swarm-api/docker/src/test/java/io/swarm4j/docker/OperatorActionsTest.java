@@ -17,8 +17,10 @@ import io.swarm4j.testing.TestTask;
 import io.swarm4j.time.RealTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,11 +149,18 @@ class OperatorActionsTest {
     assertThat(findings()).isEmpty();
   }
 
-  @Test
-  void aPausedContainerIsResumed() {
-    atEngine(false, "pause ID");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPausedContainerIsReportedUntilItIsResumed(boolean whileNodeIsDown) {
+    atEngine(whileNodeIsDown, "pause ID");
+    BlockingQueue<Boolean> pauses = new LinkedBlockingQueue<>();
+    container.onPause(pauses::add);
+    Polling.until("the pause", () -> Boolean.TRUE.equals(pauses.poll()));
+    assertThat(findings()).containsExactly("container " + name);
 
-    Polling.until("the end of the pause", () -> inspect(".State.Status").equals("running"));
+    atEngine(false, "unpause ID");
+
+    Polling.until("the end of the pause", () -> pauses.contains(false));
     assertThat(findings()).isEmpty();
   }
 

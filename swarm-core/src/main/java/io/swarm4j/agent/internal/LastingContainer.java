@@ -1,16 +1,31 @@
 package io.swarm4j.agent.internal;
 
 import io.swarm4j.agent.Container;
+import io.swarm4j.model.RestartPolicy.RestartCondition;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** A container that can outlive the node's process, and that other programs can change. */
 public interface LastingContainer extends Container {
   /**
    * Returns a stage that completes with an explanation if the container still runs, but can no
    * longer serve its task. The agent then stops the task gracefully, and the leader replaces it
-   * regardless of its restart policy.
+   * regardless of its restart policy. The stage also completes if the container is started again
+   * after its exit.
    */
   CompletionStage<String> defect();
+
+  /**
+   * Passes whether the container is paused to the listener, at once and after each change. The
+   * listener is called on any thread.
+   */
+  default void onPause(Consumer<Boolean> listener) {}
+
+  /**
+   * Notifies the container after which exits its task is replaced. This is not called for the task
+   * of a job.
+   */
+  default void restartsOn(RestartCondition condition) {}
 
   /**
    * Notifies the container that the leader has stored the end of its task. Only then may the

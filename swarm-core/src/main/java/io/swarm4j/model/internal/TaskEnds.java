@@ -3,6 +3,7 @@ package io.swarm4j.model.internal;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
 
 /**
  * Distinguishes a task's own failure from the loss of its node. The task's state can be {@code
@@ -11,6 +12,9 @@ import io.swarm4j.model.TaskState;
 public final class TaskEnds {
   /** The error message of a task that no longer exists on its node after the node has restarted. */
   public static final String NODE_RESTARTED = "the node was restarted, and what ran is gone";
+
+  /** The error message of an ended task whose container an operator has started again. */
+  public static final String STARTED_AGAIN = "the container was started again at the engine";
 
   /** The reason for the exit of a task that an injected outage has killed. */
   public static final Reason OUTAGE = new Reason.Stopped("stopped by an injected outage");
@@ -32,5 +36,15 @@ public final class TaskEnds {
   public static boolean endedWithNode(Task task) {
     return (task.state() == TaskState.SHUTDOWN || task.state() == TaskState.FAILED)
         && task.status().reason() instanceof Reason.NodeLost;
+  }
+
+  /**
+   * Returns whether an ended task is to be replaced because an operator has started its container
+   * again.
+   */
+  public static boolean isStartedAgain(TaskStatus status) {
+    return status.state().isTerminal()
+        && status.reason() instanceof Reason.NodeLost
+        && status.err().equals(STARTED_AGAIN);
   }
 }

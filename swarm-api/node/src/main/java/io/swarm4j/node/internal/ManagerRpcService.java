@@ -232,7 +232,9 @@ public record ManagerRpcService(
   @Override
   public CompletionStage<Drained> drain(DrainRequest request) {
     NodeIdentity caller = AuthInterceptor.CALLER.get();
-    return manager.control().submit(tx -> Departures.drain(tx, caller.node(), request, chain::allows));
+    return manager
+        .control()
+        .submit(tx -> Departures.drain(tx, caller.node(), request, chain::allows));
   }
 
   @Override

@@ -8,19 +8,19 @@ import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.EngineContainers;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.time.Timer;
-import java.time.Duration;
+import io.swarm4j.model.internal.TaskEnds;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Responds to what other clients of the engine do to the container of one task. It undoes a rename
- * or a lasting pause, and kills the container if it is started after its task has ended. A restart
- * or the loss of a network is a <em>defect</em>, for which the agent replaces the task.
+ * Responds to what other clients of the engine do to the container of one task. It reports a pause,
+ * undoes a rename, and kills the container if it is started after its task has ended. A restart or
+ * the loss of a network is a <em>defect</em>, for which the agent replaces the task.
  *
  * <p>The guard compares each inspection with the container's {@link ContainerNote} instead of
  * interpreting events, so it also notices what happened while the node had no process or no
@@ -29,18 +29,13 @@ import org.slf4j.LoggerFactory;
 final class ContainerGuard {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerGuard.class);
 
-  /**
-   * How long a container may be paused. A short pause is normal, for example during {@code docker
-   * commit}.
-   */
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
-
   private final TaskId task;
   private final ServerTools server;
   private final ContainerLifecycle lifecycle;
   private final CompletableFuture<String> defect = new CompletableFuture<>();
   private @Nullable ContainerNote note;
-  private @Nullable Timer resumption;
+  private boolean paused;
+  private Consumer<Boolean> pauses = now -> {};
 
   ContainerGuard(TaskId task, ServerTools server, ContainerLifecycle lifecycle) {
     this.task = task;
@@ -50,6 +45,11 @@ final class ContainerGuard {
 
   CompletableFuture<String> defect() {
     return defect;
+  }
+
+  synchronized void onPause(Consumer<Boolean> listener) {
+    pauses = listener;
+    listener.accept(paused);
   }
 
   /** Begins to guard a container that this process has started. */
@@ -100,6 +100,10 @@ final class ContainerGuard {
 
   /** Compares an inspection with the state at the start, and begins the necessary repairs. */
   synchronized void check(InspectContainerResponse found) {
+    if (paused != Boolean.TRUE.equals(found.getState().getPaused())) {
+      paused = !paused;
+      pauses.accept(paused);
+    }
     if (note == null) {
       return;
     }
@@ -112,13 +116,7 @@ final class ContainerGuard {
           "was renamed, and gets its name back",
           () -> calls.renameContainerCmd(id).withName(name).exec());
     }
-    boolean paused = Boolean.TRUE.equals(found.getState().getPaused());
-    if (paused && resumption == null) {
-      resumption = server.common().loop().schedule(MAX_PAUSE, () -> resume(found));
-    } else if (!paused && resumption != null) {
-      resumption.cancel();
-      resumption = null;
-    }
+
     if (!EngineContainers.runs(found)) {
       return;
     }
@@ -134,17 +132,10 @@ final class ContainerGuard {
           found,
           "was started after its task had ended, and is killed",
           () -> server.common().onEngine().kill(id, "SIGKILL"));
+      defect.complete(TaskEnds.STARTED_AGAIN);
     } else {
       defect.complete("the container was restarted at the engine");
     }
-  }
-
-  private synchronized void resume(InspectContainerResponse paused) {
-    resumption = null;
-    repair(
-        paused,
-        "was paused, and is resumed",
-        () -> server.common().engine().calls().unpauseContainerCmd(paused.getId()).exec());
   }
 
   /**

@@ -33,7 +33,7 @@ import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
-import io.swarm4j.model.RestartPolicy;
+import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.network.NetworkLookup;
@@ -51,6 +51,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,8 @@ final class DockerContainer extends EngineTask implements LastingContainer {
    */
   private static final Duration RESTART_GAP = Duration.ofSeconds(1);
 
+  private static final Duration HEALTH_POLL = Duration.ofSeconds(2);
+
   private final ServerTools server;
   private final ManagedContainers registry;
   private final ContainerLifecycle lifecycle;
@@ -82,6 +85,7 @@ final class DockerContainer extends EngineTask implements LastingContainer {
   private final @Nullable TaskContext context;
   private final AtomicInteger pendingInspections = new AtomicInteger();
   private final EngineHealth health = new EngineHealth();
+  private final AtomicBoolean awaitsHealth = new AtomicBoolean();
   private volatile @Nullable String id;
   private volatile @Nullable AutoCloseable pull;
   private volatile Consumer<Reason> progress = reason -> {};
@@ -90,6 +94,8 @@ final class DockerContainer extends EngineTask implements LastingContainer {
   private volatile boolean killed;
   private volatile boolean mayBeRestarting;
   private volatile boolean endRecorded;
+  private volatile boolean signalledByOther;
+  private volatile RestartCondition restarts = RestartCondition.ANY;
   private volatile Details details = Details.UNKNOWN;
 
   /**
@@ -418,6 +424,16 @@ final class DockerContainer extends EngineTask implements LastingContainer {
   }
 
   @Override
+  public void onPause(Consumer<Boolean> listener) {
+    guard.onPause(listener);
+  }
+
+  @Override
+  public void restartsOn(RestartCondition condition) {
+    restarts = condition;
+  }
+
+  @Override
   public void endRecorded() {
     endRecorded = true;
   }
@@ -493,7 +509,10 @@ final class DockerContainer extends EngineTask implements LastingContainer {
     switch (Objects.requireNonNullElse(event.getAction(), "")) {
       case "destroy" -> gone(which);
       case "die" -> died(EngineWatch.exitCode(event));
-      case "kill" -> mayBeRestarting = isWanted() && !isAlwaysRestarted();
+      case "kill" -> {
+        signalledByOther = isWanted();
+        mayBeRestarting = isWanted() && !isAlwaysRestarted();
+      }
       case "start" -> {
         if (hasDied || lifecycle.hasEnded()) { // Otherwise this runtime has started it.
           poll();
@@ -511,8 +530,7 @@ final class DockerContainer extends EngineTask implements LastingContainer {
   private boolean isAlwaysRestarted() {
     return context != null
         && !context.service().mode().isJob()
-        && context.service().task().effectiveRestart().condition()
-            == RestartPolicy.RestartCondition.ANY;
+        && context.service().task().effectiveRestart().condition() == RestartCondition.ANY;
   }
 
   /**
@@ -602,12 +620,34 @@ final class DockerContainer extends EngineTask implements LastingContainer {
       }
       Exit exit = exitOf(found);
       if (lifecycle.exit()) {
-        server.cleanup().ended(task());
+        if (!mayBeStartedAgain(exit)) {
+          server.cleanup().ended(task());
+        }
         hasEnded(exit);
       }
-    } else if (state.getHealth() != null) {
-      health.found(state.getHealth());
+    } else if (state.getHealth() != null
+        && status.equals("running")
+        && !health.accept(found)
+        && awaitsHealth.compareAndSet(false, true)) {
+      // The engine sends no event if a container that it shows as unhealthy really becomes so.
+      loop()
+          .schedule(
+              HEALTH_POLL,
+              () -> {
+                awaitsHealth.set(false);
+                poll();
+              });
     }
+  }
+
+  /**
+   * Checks whether another client has stopped a task that gets no successor. The task's files then
+   * stay until the container is removed, because {@code docker start} would fail without them.
+   */
+  private boolean mayBeStartedAgain(Exit exit) {
+    return signalledByOther
+        && (restarts == RestartCondition.NONE
+            || (restarts == RestartCondition.ON_FAILURE && exit.code() == 0));
   }
 
   /**

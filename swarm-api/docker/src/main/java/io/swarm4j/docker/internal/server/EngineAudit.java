@@ -197,7 +197,9 @@ public final class EngineAudit {
       return Optional.of(
           new Finding(subject, container.defect().join(), "the node replaces the task"));
     } else if (Boolean.TRUE.equals(found.getState().getPaused())) {
-      return Optional.of(new Finding(subject, "it is paused", "the node resumes it shortly"));
+      return Optional.of(
+          new Finding(
+              subject, "it is paused", "it gets no new connections until you run docker unpause"));
     }
     Task task = view.task(container.task());
     if (server.kernel() == null

@@ -1,7 +1,5 @@
 package io.swarm4j.node.internal.membership;
 
-import java.util.function.BiPredicate;
-import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
@@ -21,6 +19,7 @@ import io.swarm4j.store.Transaction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 
 /**
  * The transactions that the leader runs when a node leaves the swarm, or drains itself before a
@@ -62,7 +61,8 @@ public final class Departures {
    * <p>If an operator has paused or drained the node, its availability is not changed. The node is
    * also not drained if no other node can take tasks.
    */
-  public static Drained drain(Transaction tx, NodeId id, DrainRequest request, BiPredicate<ServiceSpec, Node> eligibility) {
+  public static Drained drain(
+      Transaction tx, NodeId id, DrainRequest request, BiPredicate<ServiceSpec, Node> eligibility) {
     Node node = tx.node(id);
     if (node == null) {
       return new Drained(false, false, List.of());
@@ -74,14 +74,19 @@ public final class Departures {
     return new Drained(
         spec.availability() == Availability.DRAIN,
         isDrainedForItsStop(spec),
-        tx.tasksOn(id).stream().filter(task -> cannotMove(tx, task, eligibility)).map(Task::id).toList());
+        tx.tasksOn(id).stream()
+            .filter(task -> cannotMove(tx, task, eligibility))
+            .map(Task::id)
+            .toList());
   }
 
   /**
-   * Returns whether a task cannot move to another node, because of its local data, its placement constraints or a custom filter. Nodes that are down or full count as possible targets, because they may become
-   * available during the drain.
+   * Returns whether a task cannot move to another node, because of its local data, its placement
+   * constraints or a custom filter. Nodes that are down or full count as possible targets, because
+   * they may become available during the drain.
    */
-  private static boolean cannotMove(State state, Task task, BiPredicate<ServiceSpec, Node> eligibility) {
+  private static boolean cannotMove(
+      State state, Task task, BiPredicate<ServiceSpec, Node> eligibility) {
     Service service = state.service(task.serviceId());
     if (service == null || !task.isDesiredAlive()) {
       return false;
