@@ -7,6 +7,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.store.View;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -165,6 +166,17 @@ public interface Runtime extends AutoCloseable {
    * @since 0.7.0
    */
   default void identify(NodeId node) {}
+
+  /**
+   * Notifies this runtime where its node stores its identity. A runtime that shares an engine with
+   * other swarms can thus tell a node that will return from one that is gone. This method is called
+   * before {@link #identify}, and only if the node has a data directory. By default, it does
+   * nothing.
+   *
+   * @param dataDirectory the data directory of the node, or of its embedded swarm
+   * @since 0.8.0
+   */
+  default void locate(Path dataDirectory) {}
 
   /**
    * Compares what actually runs on this node with the swarm's state, on behalf of the doctor. This

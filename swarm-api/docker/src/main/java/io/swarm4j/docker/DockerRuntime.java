@@ -26,11 +26,13 @@ import io.swarm4j.docker.internal.server.ContainerRemovals;
 import io.swarm4j.docker.internal.server.EngineAudit;
 import io.swarm4j.docker.internal.server.EngineVolumes;
 import io.swarm4j.docker.internal.server.ManagedContainers;
+import io.swarm4j.docker.internal.server.NodeClaim;
 import io.swarm4j.docker.internal.server.OwnedContainers;
 import io.swarm4j.docker.internal.server.ServerTools;
 import io.swarm4j.docker.internal.server.SocketMounts;
 import io.swarm4j.docker.internal.server.StartFailures;
 import io.swarm4j.docker.internal.server.TaskFiles;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
@@ -139,6 +141,7 @@ public final class DockerRuntime implements Runtime {
             tools,
             new OwnedContainers(
                 owner,
+                new NodeClaim(owner, description.identity()),
                 engine,
                 files,
                 networking,
@@ -311,6 +314,11 @@ public final class DockerRuntime implements Runtime {
   // --- Recovery ---
 
   @Override
+  public void locate(Path dataDirectory) {
+    server.owned().claim().locate(dataDirectory);
+  }
+
+  @Override
   public void identify(NodeId node) {
     server.owned().identify(node);
   }
@@ -321,6 +329,7 @@ public final class DockerRuntime implements Runtime {
    */
   @Override
   public CompletionStage<List<Container>> recover() {
+    server.owned().claim().take(null, "");
     Adoption adoption = new Adoption(managed);
     recoveryBegun = true;
     recovering = true;
@@ -381,10 +390,23 @@ public final class DockerRuntime implements Runtime {
    */
   @Override
   public void close() {
-    if (managed.shut()) {
-      managed.removeAll(keepsEnded.getAsBoolean());
-      release();
+    close(() -> {});
+  }
+
+  /**
+   * Closes this runtime, and runs {@code last} before other nodes can take its place on the host.
+   */
+  void close(Runnable last) {
+    if (!managed.shut()) {
+      last.run();
+      return;
     }
+    boolean keeps = keepsEnded.getAsBoolean();
+    Closeables.runAll(
+        () -> managed.removeAll(keeps),
+        this::release,
+        last,
+        () -> server.owned().claim().release(keeps || !recoveryBegun));
   }
 
   /**
@@ -394,6 +416,7 @@ public final class DockerRuntime implements Runtime {
   public void detach() {
     if (managed.shut()) {
       release();
+      server.owned().claim().release(true);
     }
   }
 
@@ -415,7 +438,7 @@ public final class DockerRuntime implements Runtime {
     public static final int DEFAULT_LOG_FILES = LogRotation.DEFAULT_FILES;
 
     private final Time time;
-    private final String owner;
+    private String owner;
     private final Map<String, HealthCallback> callbacks = new TreeMap<>();
     private EngineAddress address = EngineAddress.LOCAL;
     private PullPolicy pull = PullPolicy.MISSING;
@@ -433,10 +456,28 @@ public final class DockerRuntime implements Runtime {
 
     private Builder(Time time, String owner) {
       this.time = time;
-      this.owner = owner;
+      this.owner = checked(owner);
+    }
+
+    private static String checked(String owner) {
       Check.of("DockerRuntime")
           .that(!owner.isBlank(), Fault.Code.MISSING, "owner", owner, "the name of a node")
           .orThrow();
+      return owner;
+    }
+
+    /**
+     * Replaces the owner that was passed to {@link DockerRuntime#builder}. With {@link
+     * KernelDocker}, the default is the node's name.
+     *
+     * @param name the name that identifies this node's containers
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is blank
+     * @since 0.8.0
+     */
+    public Builder owner(String name) {
+      owner = checked(name);
+      return this;
     }
 
     /** Sets the address of the engine. The default is {@link EngineAddress#LOCAL}. */

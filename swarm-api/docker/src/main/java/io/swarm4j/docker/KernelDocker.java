@@ -4,12 +4,14 @@ import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.PortProblem;
 import io.swarm4j.RuntimeFactory;
+import io.swarm4j.agent.Container;
 import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.internal.ForwardingRuntime;
 import io.swarm4j.docker.internal.kernel.EngineNetworks;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.docker.internal.kernel.KernelPlaneSession;
+import io.swarm4j.docker.internal.server.KernelClaim;
 import io.swarm4j.docker.internal.server.ServerTools;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
@@ -43,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * Swarm.builder().runtime("m1", KernelDocker.on(EngineAddress.LOCAL, Ip.parse("192.168.0.1")))
  * }</pre>
+ *
+ * <p>A host has only one kernel data plane. A second node fails to start with a {@link
+ * io.swarm4j.model.ConflictException}.
  *
  * <p>A halted node can rejoin with the same {@code KernelDocker} object. It then adopts its
  * containers and updates the network configuration that it finds in the kernel. See {@code
@@ -202,6 +207,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   public void detach() {
     KernelRuntime open = runtime;
     if (open != null) {
+      open.ownsHost = false;
       open.docker.detach();
       open.session.detach();
     }
@@ -246,7 +252,9 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
 
   @Override
   public void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {
-    begun().begin(id, states, feed);
+    KernelPlaneSession session = begun();
+    Objects.requireNonNull(runtime).claimHost(id);
+    session.begin(id, states, feed);
   }
 
   @Override
@@ -284,6 +292,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     private final DockerRuntime docker;
     private final KernelPlaneSession session;
     private final boolean foundContainers;
+    private volatile boolean ownsHost;
 
     KernelRuntime(DockerRuntime docker, Ip at, NodeOptions options, Time time) {
       super(docker);
@@ -310,6 +319,25 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
       }
     }
 
+    private synchronized void claimHost(@Nullable NodeId node) {
+      if (!ownsHost) {
+        KernelClaim.take(docker.managed().server().owned(), node, namespace);
+        ownsHost = true;
+      }
+    }
+
+    @Override
+    public void identify(NodeId node) {
+      claimHost(node);
+      super.identify(node);
+    }
+
+    @Override
+    public CompletionStage<List<Container>> recover() {
+      claimHost(null);
+      return super.recover();
+    }
+
     @Override
     public NodeDescription describe() {
       return session.describe(super.describe());
@@ -317,16 +345,17 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
 
     @Override
     public void close() {
-      try {
-        super.close();
-      } finally {
-        // If the node's start has failed before it took over the containers of an earlier process,
-        // the kernel's configuration stays, because those containers still need it.
-        if (docker.hasBegunRecovery() || !foundContainers) {
-          session.leave();
-        } else {
-          session.detach();
-        }
+      docker.close(this::endSession);
+    }
+
+    private void endSession() {
+      // If the node's start has failed before it took over the containers of an earlier process,
+      // the kernel's configuration stays, because those containers still need it.
+      if (ownsHost && (docker.hasBegunRecovery() || !foundContainers)) {
+        session.leave();
+        docker.managed().server().owned().claim().leaveKernel();
+      } else {
+        session.detach();
       }
     }
   }

@@ -9,12 +9,16 @@ import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.store.View;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.TestTask;
 import io.swarm4j.time.RealTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -28,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +52,7 @@ class OperatorActionsTest {
   private final String image = host.docker("image", "inspect", "-f", "{{.Id}}", "swarm4j/base");
   private final TaskContext task = database();
   private final String name = ContainerNames.of(task);
+  @TempDir Path data;
   private boolean willRestart;
   private DockerRuntime runtime;
   private LastingContainer container;
@@ -75,6 +81,7 @@ class OperatorActionsTest {
             .pull(PullPolicy.NEVER)
             .keepEndedContainers(() -> willRestart)
             .build();
+    runtime.locate(data);
     runtime.identify(task.task().nodeId());
     return await(runtime.recover());
   }
@@ -241,5 +248,29 @@ class OperatorActionsTest {
     } finally {
       host.docker("rm", "-f", "plain");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNodeOfAnotherSwarmWithTheSameOwnerLeavesTheContainerAndItsFilesAlone(
+      boolean whileNodeIsDown) throws IOException {
+    Files.writeString(data.resolve("identity"), "");
+    if (whileNodeIsDown) {
+      runtime.detach();
+    }
+
+    try (DockerRuntime other =
+        DockerRuntime.builder(new RealTime(), "operator-old")
+            .engine(EngineAddress.of(host.uri()))
+            .build()) {
+      other.identify(NodeId.parse("1".repeat(25)));
+      assertThat(await(other.recover())).isEmpty();
+    }
+
+    assertThat(inspect(".State.Status")).isEqualTo("running");
+    assertThat(host.shell("ls /dev/shm/swarm4j-docker-*/" + task.task().id()))
+        .contains("container.properties");
+    runtime.detach();
+    restartUnderANewName();
   }
 }

@@ -7,6 +7,7 @@ import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.KernelDocker;
 import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.node.SwarmNode;
@@ -100,6 +101,9 @@ final class CleanUpCommand implements Callable<Integer> {
       record.setProperty("docker-host", EngineAddress.LOCAL.uri().toString());
       record.setProperty("data-plane", memory.address().isEmpty() ? "kernel" : "user-space");
       record.setProperty("name", memory.hostname());
+      if (!directory.isLocked()) {
+        record.setProperty("node", directory.credentials().identity().node().toString());
+      }
     }
     return record;
   }
@@ -109,14 +113,25 @@ final class CleanUpCommand implements Callable<Integer> {
     String owner = RuntimeOptions.owner(data);
     Time time = new RealTime();
     try (Loop loop = time.newLoop("swarm4j-clean-up")) {
-      Runtime runtime =
+      endTasks(
           "kernel".equals(last.getProperty("data-plane"))
               ? KernelDocker.on(engine, Ip.parse("127.0.0.1"))
                   .create(NodeOptions.worker(last.getProperty("name", "")), time, loop)
-              : DockerRuntime.builder(time, owner).engine(engine).build();
+              : DockerRuntime.builder(time, owner).engine(engine).build(),
+          last);
+    } catch (ConflictException ofAnotherNode) {
+      LOG.info(
+          "only the containers are removed, because the kernel's data plane belongs to another node");
+      endTasks(DockerRuntime.builder(time, owner).engine(engine).build(), last);
+    }
+    SwarmSocket.of(engine, owner).ifPresent(SwarmSocket::close);
+  }
+
+  private void endTasks(Runtime runtime, Properties last) {
+    try (runtime) {
+      runtime.locate(data);
       Optional.ofNullable(last.getProperty("node")).map(NodeId::parse).ifPresent(runtime::identify);
       RuntimeOptions.endTasks(runtime);
     }
-    SwarmSocket.of(engine, owner).ifPresent(SwarmSocket::close);
   }
 }

@@ -95,6 +95,15 @@ final class RuntimeOptions {
   @Mixin private AdmissionOptions admission = new AdmissionOptions();
 
   private volatile boolean keepsLogs;
+  private boolean isGuest;
+
+  /**
+   * Makes the data directory the owner of the containers with either data plane, because an
+   * installed node on this host has the same name.
+   */
+  void besideInstalledNode() {
+    isGuest = true;
+  }
 
   /**
    * Keeps the containers of ended tasks, because the node is about to stop and remains a member.
@@ -177,7 +186,10 @@ final class RuntimeOptions {
     if (Files.isDirectory(data.resolve("runtime"))) {
       endTasks(ProcessRuntime.builder(new RealTime(), data.resolve("runtime")).build());
     } else if (engine != null) {
-      endTasks(DockerRuntime.builder(new RealTime(), owner(data)).engine(engine).build());
+      Runtime containers =
+          DockerRuntime.builder(new RealTime(), owner(data)).engine(engine).build();
+      containers.locate(data);
+      endTasks(containers);
       SwarmSocket.of(engine, owner(data)).ifPresent(SwarmSocket::close);
     }
   }
@@ -213,6 +225,9 @@ final class RuntimeOptions {
   }
 
   private DockerRuntime.Builder withCommonOptions(DockerRuntime.Builder containers, Path data) {
+    if (isGuest) {
+      containers.owner(owner(data));
+    }
     containers
         .pull(pull)
         .imageRecord(data.resolve("pulled-images.json"))

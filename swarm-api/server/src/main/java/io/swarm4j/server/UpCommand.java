@@ -117,6 +117,7 @@ final class UpCommand implements Callable<Integer> {
       builder.standIns(stack);
     }
     SwarmSocket forTasks = engine == null ? null : runtime.swarmSocket(directory, JvmImages.NONE);
+    runtime.besideInstalledNode();
     runtime.applyTo(builder, directory, JvmImages.NONE, forTasks);
     try (SwarmNode node = builder.start()) {
       signal.interruptBy(node::close);

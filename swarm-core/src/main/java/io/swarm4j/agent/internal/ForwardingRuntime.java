@@ -12,6 +12,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.store.View;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -82,6 +83,11 @@ public abstract class ForwardingRuntime implements Runtime {
   @Override
   public void identify(NodeId node) {
     runtime.identify(node);
+  }
+
+  @Override
+  public void locate(Path dataDirectory) {
+    runtime.locate(dataDirectory);
   }
 
   @Override

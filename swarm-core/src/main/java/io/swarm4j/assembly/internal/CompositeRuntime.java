@@ -15,6 +15,7 @@ import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.store.View;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -169,6 +170,11 @@ public final class CompositeRuntime implements Runtime {
   @Override
   public void identify(NodeId node) {
     runtimes.forEach(runtime -> runtime.identify(node));
+  }
+
+  @Override
+  public void locate(Path dataDirectory) {
+    runtimes.forEach(runtime -> runtime.locate(dataDirectory));
   }
 
   @Override

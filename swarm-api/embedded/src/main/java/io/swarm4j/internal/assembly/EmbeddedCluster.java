@@ -318,6 +318,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   /** Creates the runtime and the agent of a node, and returns the agent without starting it. */
   private Agent assemble(NodeId id, NodeOptions node, String address, @Nullable NodeNetwork plane) {
     Runtime own = newRuntime(node);
+    Optional.ofNullable(options.dataDirectory()).ifPresent(own::locate);
     Runtime runtime = faults == null ? own : faults.observe(node.name(), own);
     LocalNode local = withAgent(id, node, address, runtime);
     endSilence(id);

@@ -212,6 +212,7 @@ public final class MemberNode implements AutoCloseable {
               new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
       RemoteManagers remote = new RemoteManagers(client, known, chance, this::handle);
       runtime = untilAssembled.own(newRuntime());
+      runtime.locate(settings.directory());
       if (network != null) {
         network.begin(own.credentials().identity().node(), state::view, state.feed());
       }

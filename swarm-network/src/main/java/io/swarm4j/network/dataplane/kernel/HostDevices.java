@@ -66,12 +66,40 @@ final class HostDevices {
       }
     }
     ip.addAll(0, present.keySet().stream().map(name -> "link del " + name).toList());
-    host.ip(ip);
+    configure(ip, overlays, port);
     overlays.forEach(this::loosenRouting);
     overlays.forEach(this::enableIpv6);
     for (Overlay overlay : overlays) {
       List<Remote> known = fresh.contains(overlay.vxlan()) ? List.of() : remotes(overlay);
       entries(OverlayDevices.changes(known, overlay));
+    }
+  }
+
+  /** Runs commands that create VXLAN devices, and explains a collision with another program. */
+  private void configure(List<String> commands, List<Overlay> overlays, int port) {
+    try {
+      host.ip(commands);
+    } catch (KernelException refused) {
+      String error = String.valueOf(refused.getMessage());
+      String taken;
+      if (error.contains("VNI already exists")) {
+        Set<String> present = host.links().ours().keySet();
+        Overlay first =
+            overlays.stream()
+                .filter(overlay -> !present.contains(overlay.vxlan()))
+                .findFirst()
+                .orElseThrow(() -> refused);
+        taken = "the VXLAN identifier " + first.vni() + " on UDP port " + port;
+      } else if (error.contains("Address already in use")) {
+        taken = "UDP port " + port;
+      } else {
+        throw refused;
+      }
+      throw new KernelException(
+          "another program on this host, such as Docker swarm mode, uses "
+              + taken
+              + "; let the engine leave its swarm, or found this swarm with another --data-path-port (see docs/moving-from-docker.md)",
+          refused);
     }
   }
 
@@ -98,7 +126,7 @@ final class HostDevices {
       if (known == null) {
         int mtu = overlay.mtu(mtu());
         host.ip(OverlayDevices.createBridge(overlay, mtu));
-        host.ip(OverlayDevices.createVxlan(overlay, node, port, mtu));
+        configure(OverlayDevices.createVxlan(overlay, node, port, mtu), List.of(overlay), port);
         loosenRouting(overlay);
         enableIpv6(overlay);
       } else if (!OverlayDevices.address(known).equals(OverlayDevices.address(overlay))

@@ -89,7 +89,7 @@ public final class Adoption {
    * removals, because the engine cannot remove a network that still has a container.
    */
   private boolean cleanUp() {
-    server.cleanup().keepOnly(managed.tasks());
+    server.cleanup().keepOnly(managed.tasks(), server.owned().claim().hasNamesake());
     return true;
   }
 

@@ -45,7 +45,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A container belongs to the node if its labels have the node's owner or the node's id. The id
  * outlasts a change of the node's name or data directory, and the owner outlasts a rejoin or a
- * restore, which changes the id.
+ * restore, which changes the id. The owner does not count while the {@link NodeClaim} of the
+ * container's node stands, because nodes of different swarms can have the same name.
  *
  * <p>All methods that call the engine block, and must not run on a loop. They do not retry, but are
  * written so that a caller can repeat them after a lost response.
@@ -54,6 +55,7 @@ public final class OwnedContainers {
   private static final Logger LOG = LoggerFactory.getLogger(OwnedContainers.class);
 
   private final String owner;
+  private final NodeClaim claim;
   private final EngineConnection engine;
   private final EngineContainers containers;
   private final TaskFiles files;
@@ -65,6 +67,7 @@ public final class OwnedContainers {
 
   public OwnedContainers(
       String owner,
+      NodeClaim claim,
       EngineConnection engine,
       TaskFiles files,
       ContainerNetworking networking,
@@ -72,6 +75,7 @@ public final class OwnedContainers {
       Supplier<LogDriver> logDriver,
       @Nullable SocketMounts socket) {
     this.owner = owner;
+    this.claim = claim;
     this.engine = engine;
     this.containers = new EngineContainers(engine);
     this.files = files;
@@ -87,6 +91,11 @@ public final class OwnedContainers {
 
   public void identify(NodeId id) {
     node = id;
+    claim.take(id, "");
+  }
+
+  public NodeClaim claim() {
+    return claim;
   }
 
   @Nullable NodeId node() {
@@ -94,8 +103,10 @@ public final class OwnedContainers {
   }
 
   boolean isOwn(Map<String, String> labels) {
-    return owner.equals(labels.get(ContainerLabels.OWNER))
-        || ContainerLabels.node(labels).filter(id -> id.equals(node)).isPresent();
+    NodeId creator = ContainerLabels.node(labels).orElse(null);
+    return (creator != null && creator.equals(node))
+        || (owner.equals(labels.get(ContainerLabels.OWNER))
+            && (creator == null || !claim.otherNodes().contains(creator.toString())));
   }
 
   /** Returns the containers that any node has labeled, in any state, newest first. */

@@ -32,9 +32,14 @@ public record TaskCleanup(TaskFiles files, ContainerNetworking networking) {
   /**
    * Removes the files and networks that previous runs of the node left behind, except for those of
    * the given tasks.
+   *
+   * @param sharesFiles whether the directory of the files also has those of another node, so that
+   *     all files must stay
    */
-  void keepOnly(Set<TaskId> tasks) {
-    step("the files of earlier tasks", () -> files.deleteAllBut(tasks));
+  void keepOnly(Set<TaskId> tasks, boolean sharesFiles) {
+    if (!sharesFiles) {
+      step("the files of earlier tasks", () -> files.deleteAllBut(tasks));
+    }
     if (networking instanceof KernelNetworking kernel) {
       step("the networks of earlier tasks", kernel::removeAbandoned);
     }

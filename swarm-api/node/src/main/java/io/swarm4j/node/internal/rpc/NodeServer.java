@@ -189,7 +189,10 @@ public final class NodeServer implements AutoCloseable {
               + new HostPort(address.getHostString(), address.getPort())
               + ": "
               + reason(cause)
-              + "; choose another address to listen on",
+              + "; choose another address to listen on"
+              + (address.getPort() == HostPort.DEFAULT_PORT
+                  ? ". If Docker swarm mode has this port, see docs/moving-from-docker.md"
+                  : ""),
           taken);
     }
   }
