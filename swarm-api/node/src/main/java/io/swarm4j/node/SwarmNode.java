@@ -632,6 +632,19 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
+   * Returns the feature level of this node's swarm, which workers know too. A version with a lower
+   * level cannot run this node.
+   *
+   * @return the level, or 0 if this node is not a member or has not received the level since its
+   *     start
+   * @since 0.8.0
+   */
+  public int featureLevel() {
+    MemberNode present = member();
+    return present == null ? 0 : present.featureLevel();
+  }
+
+  /**
    * Returns the problems that prevent this node from taking part in a swarm, such as a missing
    * leader. This method is suitable for alerts. Use {@link #isReady} for a readiness probe.
    *

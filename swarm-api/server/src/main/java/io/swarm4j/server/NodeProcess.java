@@ -2,6 +2,7 @@ package io.swarm4j.server;
 
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.SwarmNode;
+import io.swarm4j.node.internal.config.NodeDirectory;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -187,7 +188,32 @@ final class NodeProcess {
               + facts.get("level")
               + "; install a newer version");
     }
-    return level.equals(LEVEL_WITHOUT_CHECK) ? "" : launch.check(launcher, facts);
+    if (!level.equals(LEVEL_WITHOUT_CHECK)) {
+      return launch.check(launcher, facts);
+    }
+    if (!Boolean.parseBoolean(facts.get("force"))) {
+      requireFirstName();
+    }
+    return "";
+  }
+
+  /**
+   * Refuses to return a renamed node to version 0.6.0, whose kernel data plane finds containers
+   * only by the node's name.
+   */
+  private void requireFirstName() throws IOException {
+    String first =
+        RestartCheck.membership(launch.settings().getOrDefault("data", ""))
+            .map(NodeDirectory.Memory::hostname)
+            .orElse(node.hostname());
+    if ("kernel".equals(launch.settings().get("data-plane")) && !first.equals(node.hostname())) {
+      throw new IOException(
+          "this node was renamed from "
+              + first
+              + " to "
+              + node.hostname()
+              + ", and version 0.6.0 would start the containers of the former name a second time; stop the node and start that version, or add --force if no such container is left");
+    }
   }
 
   private void prepare(Properties request) throws IOException {

@@ -7,6 +7,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.internal.config.HostPort;
+import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.store.View;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,6 +51,7 @@ final class RestartCheck {
   static Map<String, String> describe(SwarmNode node) {
     Map<String, String> facts = new HashMap<>();
     facts.put("member", Boolean.toString(node.isMember() || node.isLocked()));
+    facts.put("level", Integer.toString(node.featureLevel()));
     Swarm swarm = node.isMember() ? NodeSeat.of(node).swarm() : null;
     if (swarm != null) {
       try {
@@ -97,8 +100,29 @@ final class RestartCheck {
     }
   }
 
+  /** Returns the membership that a data directory holds. */
+  static Optional<NodeDirectory.Memory> membership(String data) {
+    try (NodeDirectory saved = NodeDirectory.inspect(Path.of(data), null)) {
+      return Optional.ofNullable(saved.hasMembership() ? saved.savedMembership() : null);
+    }
+  }
+
+  /**
+   * Returns the data plane with which a worker has joined its swarm, or an empty string for any
+   * other node.
+   */
+  static String planeOfWorker(String data) {
+    return membership(data)
+        .filter(memory -> memory.raft().isEmpty())
+        .map(
+            memory ->
+                (memory.address().isEmpty() ? DataPlaneKind.KERNEL : DataPlaneKind.USER_SPACE)
+                    .toString())
+        .orElse("");
+  }
+
   private void checkRuntime() {
-    if (isChanged("data-plane")) {
+    if (isChanged("data-plane") && !planeOfWorker(before("data")).equals(after("data-plane"))) {
       refuse(
           "data-plane",
           "a swarm keeps the data plane of its first manager; this change needs a new swarm,"

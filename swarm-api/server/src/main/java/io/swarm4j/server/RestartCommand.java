@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -119,7 +120,7 @@ final class RestartCommand implements Callable<Integer> {
   /**
    * Parses the configuration file of a node of version 0.6.0, which runs no {@link RestartCheck}.
    */
-  private static void checkConfigOf(String pid) {
+  private void checkConfigOf(String pid) {
     List<String> arguments =
         ProcessHandle.of(Long.parseLong(pid))
             .flatMap(process -> process.info().arguments())
@@ -127,8 +128,23 @@ final class RestartCommand implements Callable<Integer> {
             .orElse(List.of());
     int file = arguments.indexOf(Settings.FILE_OPTION) + 1;
     if (file > 0 && file < arguments.size() && arguments.get(file).startsWith("/")) {
-      NodeCommand.line(JvmImages.NONE, Map.of())
-          .parseArgs(Settings.FILE_OPTION, arguments.get(file));
+      CommandLine line = NodeCommand.line(JvmImages.NONE, Map.of());
+      line.parseArgs(Settings.FILE_OPTION, arguments.get(file));
+      Map<String, String> next = line.<NodeCommand>getCommand().settings();
+      String plane = RestartCheck.planeOfWorker(next.getOrDefault("data", ""));
+      if (!force
+          && !plane.isEmpty()
+          && !plane.equals(next.get("data-plane"))
+          && arguments.stream().noneMatch(each -> each.startsWith("--data"))) {
+        throw new SwarmException(
+            "the node was not restarted, because its swarm uses the "
+                + plane
+                + " data plane; set 'data-plane = "
+                + plane
+                + "' in "
+                + arguments.get(file)
+                + ", or add --force if the node's environment sets it");
+      }
     }
   }
 

@@ -778,4 +778,9 @@ public final class ManagerPart implements AutoCloseable {
           .orElse(null);
     }
   }
+
+  /** Returns a warning for each copy of a node that keeps trying to connect to this manager. */
+  List<String> nodeCopies() {
+    return sessions.copies();
+  }
 }

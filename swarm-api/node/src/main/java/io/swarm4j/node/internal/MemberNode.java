@@ -21,6 +21,7 @@ import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.network.NodeNetworks;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.BrokenNotice;
@@ -139,6 +140,8 @@ public final class MemberNode implements AutoCloseable {
   private final ManagerClient client;
   private final LeaderCalls calls;
   private final String incarnation;
+  private final Incarnations incarnations;
+  private final RemoteManagers remote;
   private final ManagerSupervisor supervisor;
   private final Renewal renewal;
   private final Runtime runtime;
@@ -178,6 +181,9 @@ public final class MemberNode implements AutoCloseable {
     NodeNetwork network = settings.runtime().network();
     // This call rejects an invalid address before any resource is opened.
     String address = address(network, memory);
+    if (identity().role() == NodeRole.WORKER) {
+      DataPlanes.requireAsBefore(settings, identity().node());
+    }
     Time time = settings.time();
     String name = "swarm-" + settings.hostname();
     Chance chance = time.newChance();
@@ -194,7 +200,8 @@ public final class MemberNode implements AutoCloseable {
           new KnownManagers(
               memory.managers(),
               addresses -> directory.update(present -> present.withManagers(addresses)));
-      incarnation = Long.toHexString(chance.nextLong());
+      incarnations = new Incarnations(settings.directory(), chance.nextLong());
+      incarnation = incarnations.own();
       client =
           resources.own(new ManagerClient(NodeTls.client(own, time), connections, incarnation));
       calls = resources.own(new LeaderCalls(client, known, agentLoop, chance));
@@ -210,11 +217,12 @@ public final class MemberNode implements AutoCloseable {
       renewal =
           resources.own(
               new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
-      RemoteManagers remote = new RemoteManagers(client, known, chance, this::handle);
+      remote = new RemoteManagers(client, known, chance, this::handle);
       runtime = untilAssembled.own(newRuntime());
       runtime.locate(settings.directory());
       if (network != null) {
         network.begin(own.credentials().identity().node(), state::view, state.feed());
+        DataPlanes.rememberKernel(settings, identity().node());
       }
       dataPlane =
           network == null ? HostDataPlane.of(settings, own, state, this::managerNetwork) : null;
@@ -296,13 +304,17 @@ public final class MemberNode implements AutoCloseable {
   private NodeDescription describe(NodeDescription said) {
     Map<String, String> labels = new TreeMap<>(said.engineLabels());
     labels.putAll(settings.engineLabels());
+    labels.putAll(incarnations.labels());
     NodeDescription all =
         said.withHostname(settings.hostname())
             .withEngineLabels(labels)
             .withTrust(own.describe())
             .withReservedPorts(reservedPorts());
+    ManagerPart part = manager();
+    List<String> copies = part == null ? List.of() : part.nodeCopies();
     String trouble =
-        Stream.concat(Stream.of(said.trouble()), addressTroubles().stream())
+        Stream.of(List.of(said.trouble()), addressTroubles(), copies)
+            .flatMap(List::stream)
             .filter(each -> !each.isEmpty())
             .collect(Collectors.joining("; "));
     return (dataPlane == null ? all : all.withRelay(dataPlane.relay())).withTrouble(trouble);
@@ -646,6 +658,9 @@ public final class MemberNode implements AutoCloseable {
     }
     if (!agent.hasSession()) {
       found.add("this node has no session with the leader");
+      if (!remote.refusal().isEmpty()) {
+        found.add(remote.refusal());
+      }
     }
     return found;
   }
@@ -692,6 +707,11 @@ public final class MemberNode implements AutoCloseable {
   }
 
   private List<String> addressTroubles() {
+    Optional<String> loopback = DataPlanes.loopbackProblem(settings);
+    if (loopback.isPresent()
+        && (identity().role() == NodeRole.WORKER || state.view().nodes().size() > 1)) {
+      return List.of(loopback.get());
+    }
     List<String> lost = addresses.troubles();
     return lost.isEmpty() && dataPlane != null ? dataPlane.troubles() : lost;
   }
@@ -731,6 +751,12 @@ public final class MemberNode implements AutoCloseable {
    */
   public WorkerPart worker() {
     return worker;
+  }
+
+  /** Returns the swarm's feature level, or 0 if this node has not received it yet. */
+  public int featureLevel() {
+    View view = state.view();
+    return view.revision() > 0 ? view.cluster().featureLevel() : 0;
   }
 
   /** Returns the manager addresses that this node knows. */
@@ -818,6 +844,9 @@ public final class MemberNode implements AutoCloseable {
 
   /** Prepares the agent for a restart in place, and then hands over this node's leadership. */
   public void prepareRestart(Duration wait) {
+    if (agent.hasSession() && !wait.isZero()) {
+      incarnations.countRestart();
+    }
     // A closed agent never answers, so the wait also ends when the node has stopped.
     Joining.await(
         CompletableFuture.anyOf(agent.prepareRestart(wait).toCompletableFuture(), stopped));

@@ -5,7 +5,9 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.node.internal.membership.DataPlanes;
 import io.swarm4j.node.internal.networkstate.NetworkStatePublisher;
 import io.swarm4j.node.internal.networkstate.NetworkSubscription;
 import io.swarm4j.node.internal.rpc.AuthInterceptor;
@@ -18,10 +20,13 @@ import io.swarm4j.node.internal.rpc.StateChecksums;
 import io.swarm4j.node.internal.rpc.Versions;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.time.internal.MonotonicTime;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -61,6 +66,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
   private final Map<NodeId, Call> open = new ConcurrentHashMap<>();
   private final Consumer<Call> opened;
   private final BatchingExecutor heartbeats;
+  private final NodeCopies copies;
 
   /**
    * Creates the session handler of {@code manager}.
@@ -81,6 +87,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     this.self = self;
     this.ownIncarnation = incarnation;
     this.opened = opened;
+    this.copies = new NodeCopies(manager.loop());
     this.heartbeats = new BatchingExecutor(manager.loop());
   }
 
@@ -89,11 +96,21 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       ServerCall<ToManager, FromManager> call, Metadata headers) {
     NodeIdentity node = AuthInterceptor.CALLER.get();
     String incarnation = orNone(headers.get(NodeProtocol.INCARNATION));
-    try {
-      requireOnly(node.node(), incarnation);
-    } catch (DuplicateNodeException duplicate) {
-      LOG.warn("session refused: {}", duplicate.getMessage());
-      call.close(Status.UNAVAILABLE.withDescription(duplicate.getMessage()), new Metadata());
+    boolean isCopy =
+        isCopy(
+            node.node(), incarnation, NodeProtocol.COPY.equals(headers.get(NodeProtocol.REFUSAL)));
+    if (isCopy || isTaken(node.node(), incarnation)) {
+      String why = String.valueOf(new DuplicateNodeException(node.node()).getMessage());
+      String from =
+          call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                  instanceof InetSocketAddress peer
+              ? peer.getHostString()
+              : "an unknown address";
+      if (copies.refused(node.node(), incarnation, from, isCopy)) {
+        LOG.warn("session from {} refused: {}", from, why);
+      }
+      call.close(
+          Status.UNAVAILABLE.withDescription(why), refusal(isCopy ? NodeProtocol.COPY : "taken"));
       return new ServerCall.Listener<>() {};
     }
     Call mine =
@@ -117,12 +134,42 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
    */
   void requireOnly(NodeId node, @Nullable String incarnation) {
     String newcomer = orNone(incarnation);
-    Call other = open.get(node);
-    if (node.equals(self)
-        ? !newcomer.equals(ownIncarnation)
-        : other != null && other.isTakenBy(newcomer)) {
+    if (isCopy(node, newcomer, false) || isTaken(node, newcomer)) {
       throw new DuplicateNodeException(node);
     }
+  }
+
+  private boolean isTaken(NodeId node, String newcomer) {
+    Call other = open.get(node);
+    return !node.equals(self) && other != null && other.isTakenBy(newcomer);
+  }
+
+  /**
+   * Checks whether a process is known to run on a copy of a node that is not down.
+   *
+   * @param admitsIt whether an earlier leader has identified the process as a copy
+   */
+  private boolean isCopy(NodeId id, String newcomer, boolean admitsIt) {
+    if (id.equals(self)) {
+      return !newcomer.equals(ownIncarnation);
+    }
+    Node node = manager.store().view().node(id);
+    return node != null
+        && node.status().state() != Node.NodeState.DOWN
+        && (admitsIt
+            || copies.isCopy(id, newcomer)
+            || Incarnations.predatesRestart(newcomer, node));
+  }
+
+  private static Metadata refusal(String kind) {
+    Metadata trailers = new Metadata();
+    trailers.put(NodeProtocol.REFUSAL, kind);
+    return trailers;
+  }
+
+  /** Returns a warning for each copy of a node that keeps trying to connect. */
+  List<String> copies() {
+    return copies.warnings(manager.store().view());
   }
 
   /** Sends a message to every node that has a session with this manager. */
@@ -256,6 +303,14 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
             new Metadata());
         return;
       }
+      if (message instanceof ToManager.Register register
+          && DataPlanes.lacksKernel(register.description(), manager.store().view().node(self))) {
+        outbox.close(
+            Status.FAILED_PRECONDITION.withDescription(DataPlanes.NEEDS_KERNEL),
+            refusal("data-plane"));
+        return;
+      }
+      copies.recordMessage(node.node(), incarnation);
       if (message instanceof ToManager.Unfit unfit && unfit.ended().isEmpty()) {
         manager.loop().execute(this::subscribeWithoutSession);
       }

@@ -5,18 +5,41 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.network.dataplane.LoopbackLease;
 import io.swarm4j.node.internal.config.Advertised;
 import io.swarm4j.node.internal.config.NodeSettings;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Passes a node's addresses to its data plane, and checks that the node uses the same kind of data
  * plane as the rest of its swarm.
  */
 public final class DataPlanes {
+
+  /** The refusal of a node without the kernel's data plane in a swarm that uses it. */
+  public static final String NEEDS_KERNEL =
+      "this swarm uses the kernel data plane; start this node with the kernel data plane, too"
+          + " (--runtime docker --data-plane kernel)";
+
+  private static final Logger LOG = LoggerFactory.getLogger(DataPlanes.class);
+
+  /**
+   * The file in the data directory that has the id under which the node has run the kernel's data
+   * plane.
+   */
+  private static final String KERNEL_MARK = "kernel-data-plane";
 
   private DataPlanes() {}
 
@@ -70,9 +93,7 @@ public final class DataPlanes {
   public static void requireSame(NodeSettings settings, String given) {
     requireNoOther(settings, given);
     if (settings.runtime().network() == null && given.isEmpty() && LoopbackLease.isSupported()) {
-      throw new ConflictException(
-          "this swarm uses the kernel data plane; start this node with the kernel data plane, too"
-              + " (--runtime docker --data-plane kernel)");
+      throw new ConflictException(NEEDS_KERNEL);
     }
   }
 
@@ -94,5 +115,72 @@ public final class DataPlanes {
               + " user-space). The kernel data plane needs a new swarm, which you start with an empty"
               + " data directory");
     }
+  }
+
+  /**
+   * Checks whether the leader runs the kernel's data plane, and a registering node runs the one in
+   * user space.
+   */
+  public static boolean lacksKernel(NodeDescription node, @Nullable Node leader) {
+    return leader != null
+        && !leader.description().dataPathAddress().isEmpty()
+        && node.relay() != null
+        && node.dataPathAddress().isEmpty();
+  }
+
+  /** Records that a node runs the kernel's data plane, for {@link #requireAsBefore}. */
+  public static void rememberKernel(NodeSettings settings, NodeId node) {
+    try {
+      if (!hasRunKernel(settings, node)) {
+        Files.writeString(settings.directory().resolve(KERNEL_MARK), node.toString());
+      }
+    } catch (IOException failure) {
+      LOG.debug("the data plane was not recorded, so only the leader will check it", failure);
+    }
+  }
+
+  private static boolean hasRunKernel(NodeSettings settings, NodeId node) {
+    try {
+      return Files.readString(settings.directory().resolve(KERNEL_MARK)).equals(node.toString());
+    } catch (IOException absent) {
+      return false;
+    }
+  }
+
+  /** Rejects a worker that has run the kernel's data plane, and now starts without it. */
+  public static void requireAsBefore(NodeSettings settings, NodeId worker) {
+    if (settings.runtime().network() == null && hasRunKernel(settings, worker)) {
+      throw new ConflictException(NEEDS_KERNEL);
+    }
+  }
+
+  /** Rejects a joining node whose kernel data plane would have a loopback address. */
+  public static void requireReachable(NodeSettings settings) {
+    loopbackProblem(settings)
+        .ifPresent(
+            problem -> {
+              throw new ConflictException(problem);
+            });
+  }
+
+  /**
+   * Returns a message if the node's kernel data plane has a loopback address, which works only in a
+   * swarm of one node.
+   */
+  public static Optional<String> loopbackProblem(NodeSettings settings) {
+    NodeNetwork own = settings.runtime().network();
+    if (own == null) {
+      return Optional.empty();
+    }
+    String node = own.address().isEmpty() ? Advertised.address(settings, 0).host() : own.address();
+    return Optional.of(Objects.requireNonNullElse(settings.dataAddress(), node))
+        .filter(address -> address.startsWith("127.") || address.equals("localhost"))
+        .map(
+            address ->
+                "node "
+                    + settings.hostname()
+                    + " advertises "
+                    + address
+                    + " for the kernel's data plane, which other machines cannot reach; give the host an IPv4 address and name it in the setting advertise or data-path-addr, or use the user-space data plane, which also works over IPv6");
   }
 }

@@ -67,6 +67,16 @@ public final class NodeProtocol {
   public static final Metadata.Key<String> INCARNATION = text("swarm4j-incarnation");
 
   /**
+   * The trailer with which a manager refuses the session of a node that cannot work as it is. If
+   * the value is {@link #COPY}, the process repeats it as a header until it gets a session, so that
+   * a new leader refuses the process too.
+   */
+  public static final Metadata.Key<String> REFUSAL = text("swarm4j-refusal");
+
+  /** The value of {@link #REFUSAL} for a process that runs on a copy of a node's data directory. */
+  public static final String COPY = "copy";
+
+  /**
    * The Raft group of a calling manager. A manager before feature level 7 neither sends nor checks
    * it.
    */

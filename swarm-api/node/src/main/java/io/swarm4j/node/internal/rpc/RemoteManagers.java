@@ -54,6 +54,9 @@ public final class RemoteManagers implements Managers {
    */
   private @Nullable Connection resumed;
 
+  private volatile String refusal = "";
+  private volatile boolean isCopy;
+
   /**
    * Creates a transport that connects to the managers through {@code client}.
    *
@@ -68,6 +71,11 @@ public final class RemoteManagers implements Managers {
     this.known = known;
     this.chance = chance;
     this.news = news;
+  }
+
+  /** Returns why a manager has refused this node since its last session, or an empty string. */
+  public String refusal() {
+    return refusal;
   }
 
   @Override
@@ -87,6 +95,9 @@ public final class RemoteManagers implements Managers {
   private synchronized Metadata resume(Connection connection) {
     resumed = connection;
     Metadata headers = new Metadata();
+    if (isCopy) {
+      headers.put(NodeProtocol.REFUSAL, NodeProtocol.COPY);
+    }
     if (checksums != null) {
       headers.put(NodeProtocol.CHECKSUMS, checksums.toBytes());
     }
@@ -180,6 +191,8 @@ public final class RemoteManagers implements Managers {
       if (message instanceof FromManager.Says says) {
         if (says.message() instanceof ToNode.Registered) {
           known.reached(address.toString());
+          refusal = "";
+          isCopy = false;
         }
         receiver.accept(says.message());
       } else {
@@ -198,12 +211,22 @@ public final class RemoteManagers implements Managers {
         if (status.getCode() == Status.Code.PERMISSION_DENIED
             && String.valueOf(status.getDescription()).endsWith(NodeProtocol.REMOVED)) {
           receiver.accept(ToNode.Refused.NO_MEMBER);
+        } else if (trailers.containsKey(NodeProtocol.REFUSAL)) {
+          refused(String.valueOf(status.getDescription()), trailers);
         } else {
           report(status);
         }
         channel.shutdownNow();
         closed.run();
       }
+    }
+
+    private void refused(String why, Metadata trailers) {
+      if (!why.equals(refusal)) {
+        LOG.warn("manager {} rejected the session of this node: {}", address, why);
+      }
+      refusal = why;
+      isCopy = NodeProtocol.COPY.equals(trailers.get(NodeProtocol.REFUSAL));
     }
 
     private void report(Status status) {
