@@ -151,6 +151,7 @@ public final class MemberNode implements AutoCloseable {
   private final FollowedState state = resources.own(new FollowedState());
   private final NetworkStateReceiver networkState = new NetworkStateReceiver(state);
   private final AddressWatch addresses;
+  private final DiskReserve reserve;
   private final OwnTasks tasks;
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
   private volatile NodeSettings settings;
@@ -189,6 +190,10 @@ public final class MemberNode implements AutoCloseable {
     Chance chance = time.newChance();
     vitalLoops = new VitalLoops(time);
     audit = new AuditTrail(time.now());
+    reserve = new DiskReserve(settings.directory(), time.newChance());
+    reserve.check(
+        false); // This makes room for the log if the disk has filled while the node was stopped.
+
     // Holds the runtime until the node is complete, from when on the agent closes the runtime.
     Closeables untilAssembled = new Closeables();
     try {
@@ -313,7 +318,7 @@ public final class MemberNode implements AutoCloseable {
     ManagerPart part = manager();
     List<String> copies = part == null ? List.of() : part.nodeCopies();
     String trouble =
-        Stream.of(List.of(said.trouble()), addressTroubles(), copies)
+        Stream.of(List.of(said.trouble(), reserve.warning()), addressTroubles(), copies)
             .flatMap(List::stream)
             .filter(each -> !each.isEmpty())
             .collect(Collectors.joining("; "));
@@ -556,6 +561,7 @@ public final class MemberNode implements AutoCloseable {
           .own(
               new SavedNetworkState(directory.networkState(), own, state, roles, this::needsOthers))
           .start();
+      roles.execute(() -> reserve.watch(roles, () -> identity().role() == NodeRole.MANAGER));
     }
     if (dataPlane != null) {
       dataPlane.start();
@@ -641,6 +647,7 @@ public final class MemberNode implements AutoCloseable {
     }
     List<String> found = new ArrayList<>(addressTroubles());
     if (part != null) {
+
       part.logTrouble().or(part.health()::cause).ifPresent(found::add);
       if (part.health().isUncallable()) {
         found.add(
@@ -648,6 +655,10 @@ public final class MemberNode implements AutoCloseable {
                 + part.address()
                 + " and "
                 + part.group().address());
+      }
+      if (part.logTrouble().isPresent() && !reserve.warning().isEmpty()) {
+        found.add(reserve.warning());
+
       }
       if (part.leader() == null) {
         found.add("no manager leads the swarm, as far as this manager knows");
