@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription.Images;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
@@ -15,6 +16,7 @@ import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.scheduler.Filter;
 import io.swarm4j.scheduler.NodeUsage;
 import io.swarm4j.scheduler.PlacementOptions;
+import io.swarm4j.sim.SimulatedRuntime;
 import io.swarm4j.sim.Users;
 import java.util.List;
 import java.util.Map;
@@ -164,5 +166,16 @@ class FilterWithoutEvictionTest {
     assertThat(tenant.services().await("app", ofMinutes(1)).isConverged()).isTrue();
     assertThatThrownBy(() -> tenant.services().create(global.withName("second")))
         .hasMessageContaining("quota");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAcceptedNodePullsAnImageThatOnlyRejectedNodesHave(boolean isGlobal) {
+    SimulatedRuntime runtime = sim.cluster().runtime("w1");
+    runtime.describeAs(runtime.describe().withImages(new Images(List.of(), true)));
+
+    startOnFirstWorker(isGlobal ? APP.withMode(new ServiceMode.Global()) : APP);
+
+    assertThat(nodes()).containsExactly("w1");
   }
 }
