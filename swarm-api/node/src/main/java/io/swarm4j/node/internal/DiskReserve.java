@@ -5,6 +5,7 @@ import io.swarm4j.time.Loop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -27,21 +28,34 @@ final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
   private static final int BLOCK = 1 << 16;
+  private static final int PROBE = 2 << 20;
   private static final long MAX_SIZE = 64L << 20;
   private static final long MAX_WARNING_SPACE = 2L << 30;
 
   private final Path file;
   private final LongSupplier freeBytes;
+  private final BooleanSupplier refusesWrites;
   private final long size;
   private final long warningSpace;
   private final Chance chance;
   private volatile String warning = "";
 
   DiskReserve(Path directory, Chance chance) {
-    this(directory, directory.toFile().getTotalSpace(), directory.toFile()::getUsableSpace, chance);
+    this(
+        directory,
+        directory.toFile().getTotalSpace(),
+        directory.toFile()::getUsableSpace,
+        () -> refusesWrites(directory),
+        chance);
   }
 
-  DiskReserve(Path directory, long totalBytes, LongSupplier freeBytes, Chance chance) {
+  DiskReserve(
+      Path directory,
+      long totalBytes,
+      LongSupplier freeBytes,
+      BooleanSupplier refusesWrites,
+      Chance chance) {
+    this.refusesWrites = refusesWrites;
     this.file = directory.resolve("disk-reserve");
     this.freeBytes = freeBytes;
     this.size = Math.min(MAX_SIZE, totalBytes / 4 / BLOCK * BLOCK);
@@ -64,7 +78,7 @@ final class DiskReserve {
     long free = freeBytes.getAsLong();
     long held = file.toFile().length();
     try {
-      if (held > size / 2 && free < size / 16) {
+      if (held > size / 2 && free < size / 16 && refusesWrites.getAsBoolean()) {
         resize(size / 2);
         LOG.warn("the disk is full, so half of {} was released", file);
       } else if (isNeeded && held < size && free > 2 * size) {
@@ -85,6 +99,20 @@ final class DiskReserve {
       LOG.warn(now);
     }
     warning = now;
+  }
+
+  /** Tries a write, because root can still use a twentieth of a disk that reports no free space. */
+  private static boolean refusesWrites(Path directory) {
+    try {
+      Files.write(
+          directory.resolve("disk-probe"),
+          new byte[PROBE],
+          StandardOpenOption.CREATE,
+          StandardOpenOption.DELETE_ON_CLOSE);
+      return false;
+    } catch (IOException full) {
+      return true;
+    }
   }
 
   private void resize(long bytes) throws IOException {

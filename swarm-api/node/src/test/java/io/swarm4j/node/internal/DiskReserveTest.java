@@ -19,7 +19,12 @@ class DiskReserveTest {
   @BeforeEach
   void start() {
     reserve =
-        new DiskReserve(data, DISK, () -> DISK - usedByTasks - held(), new RealTime().newChance());
+        new DiskReserve(
+            data,
+            DISK,
+            () -> DISK - usedByTasks - held(),
+            () -> usedByTasks + held() == DISK,
+            new RealTime().newChance());
   }
 
   private long held() {
