@@ -152,7 +152,7 @@ final class NodeOperations {
           AddressSelection places = named.settle(managers);
           NodeSettings chosen = settingsAt(places);
           DataPlanes.requireAddress(chosen);
-          DataPlanes.requireReachable(chosen);
+          DataPlanes.requireReachable(chosen, addresses);
           TlsWarmUp.end();
           Joining.Result admitted =
               Joining.join(

@@ -719,7 +719,10 @@ public final class MemberNode implements AutoCloseable {
 
   private List<String> addressTroubles() {
     Optional<String> loopback = DataPlanes.loopbackProblem(settings);
+    // An application's own data plane reports no data path, and may serve several nodes of one
+    // host.
     if (loopback.isPresent()
+        && !runtime.describe().dataPathAddress().isEmpty()
         && (identity().role() == NodeRole.WORKER || state.view().nodes().size() > 1)) {
       return List.of(loopback.get());
     }

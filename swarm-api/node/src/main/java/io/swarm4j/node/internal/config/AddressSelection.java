@@ -233,7 +233,7 @@ public record AddressSelection(
                     + " multiple addresses")));
   }
 
-  static boolean isLoopback(String host) {
+  public static boolean isLoopback(String host) {
     return host.startsWith("127.") || host.equals("::1") || host.equals("localhost");
   }
 

@@ -9,7 +9,9 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.network.dataplane.LoopbackLease;
+import io.swarm4j.node.internal.config.AddressSelection;
 import io.swarm4j.node.internal.config.Advertised;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -154,9 +156,15 @@ public final class DataPlanes {
     }
   }
 
-  /** Rejects a joining node whose kernel data plane would have a loopback address. */
-  public static void requireReachable(NodeSettings settings) {
+  /**
+   * Rejects a node that would join managers on other machines with a loopback address for its
+   * kernel data plane.
+   */
+  public static void requireReachable(NodeSettings settings, List<HostPort> managers) {
     loopbackProblem(settings)
+        .filter(
+            problem ->
+                managers.stream().map(HostPort::host).noneMatch(AddressSelection::isLoopback))
         .ifPresent(
             problem -> {
               throw new ConflictException(problem);
@@ -174,7 +182,7 @@ public final class DataPlanes {
     }
     String node = own.address().isEmpty() ? Advertised.address(settings, 0).host() : own.address();
     return Optional.of(Objects.requireNonNullElse(settings.dataAddress(), node))
-        .filter(address -> address.startsWith("127.") || address.equals("localhost"))
+        .filter(AddressSelection::isLoopback)
         .map(
             address ->
                 "node "
