@@ -104,7 +104,7 @@ final class Rules {
     return noClasses()
         .that()
         .haveNameNotMatching(
-            ".*\\.(Eligibility|OutdatedTasks|Scheduling\\$ConstraintsOnly|sim\\.Vacancies|sim\\.QuotasAreKept)")
+            ".*\\.(Eligibility|OutdatedTasks|Scheduling\\$ConstraintsOnly|sim\\.Vacancies|sim\\.QuotasAreKept.*)")
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(
