@@ -647,7 +647,6 @@ public final class MemberNode implements AutoCloseable {
     }
     List<String> found = new ArrayList<>(addressTroubles());
     if (part != null) {
-
       part.logTrouble().or(part.health()::cause).ifPresent(found::add);
       if (part.health().isUncallable()) {
         found.add(
@@ -656,15 +655,14 @@ public final class MemberNode implements AutoCloseable {
                 + " and "
                 + part.group().address());
       }
-      if (part.logTrouble().isPresent() && !reserve.warning().isEmpty()) {
-        found.add(reserve.warning());
-
-      }
       if (part.leader() == null) {
         found.add("no manager leads the swarm, as far as this manager knows");
         found.addAll(part.misplacedPeers());
         found.addAll(part.rivals().conflicts());
         newAddressAdvice(part).ifPresent(found::add);
+      }
+      if (part.logTrouble().isPresent() && !reserve.warning().isEmpty()) {
+        found.add(reserve.warning());
       }
     }
     if (!agent.hasSession()) {
