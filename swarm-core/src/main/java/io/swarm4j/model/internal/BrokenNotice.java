@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceSpec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /**
  * The part of a node's description with which a broken manager steps aside. The notice gives the
@@ -38,7 +39,8 @@ public final class BrokenNotice {
       NodeDescription description,
       NodeId self,
       Collection<Node> nodes,
-      Collection<Service> services) {
+      Collection<Service> services,
+      BiPredicate<ServiceSpec, Node> eligibility) {
     NodeDescription.Images images = description.images();
     if (images == null || description.declared().isEmpty()) {
       return description;
@@ -54,9 +56,7 @@ public final class BrokenNotice {
       ServiceSpec spec = service.spec();
       if (WorkerLabels.isWorker(spec)
           && healthy.stream()
-              .anyMatch(
-                  node ->
-                      offers(node.description(), spec) && spec.task().placement().allows(node))) {
+              .anyMatch(node -> offers(node.description(), spec) && eligibility.test(spec, node))) {
         kept.remove(image(spec));
       }
     }

@@ -63,6 +63,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Question;
 import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
 import io.swarm4j.node.internal.rpc.RemoteManagers;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
@@ -191,8 +192,8 @@ public final class MemberNode implements AutoCloseable {
     vitalLoops = new VitalLoops(time);
     audit = new AuditTrail(time.now());
     reserve = new DiskReserve(settings.directory(), time.newChance());
-    reserve.check(
-        false); // This makes room for the log if the disk has filled while the node was stopped.
+    // Makes room for the log if the disk has filled while the node was stopped.
+    reserve.check(false);
 
     // Holds the runtime until the node is complete, from when on the agent closes the runtime.
     Closeables untilAssembled = new Closeables();
@@ -337,7 +338,12 @@ public final class MemberNode implements AutoCloseable {
     NodeDescription broken = BrokenNotice.add(description, cause.get());
     View view = part.view();
     return heap.isPresent() || part.health().givesUpWorkers()
-        ? BrokenNotice.withdrawWorkers(broken, part.id(), view.nodes(), view.services())
+        ? BrokenNotice.withdrawWorkers(
+            broken,
+            part.id(),
+            view.nodes(),
+            view.services(),
+            new Eligibility(settings.placement().filters())::allows)
         : broken;
   }
 
@@ -561,6 +567,9 @@ public final class MemberNode implements AutoCloseable {
           .own(
               new SavedNetworkState(directory.networkState(), own, state, roles, this::needsOthers))
           .start();
+    }
+    // The member of an application keeps no reserve, because its tasks are its own code.
+    if (!runtime.describe().engineVersion().equals("swarm4j-jvm")) {
       roles.execute(() -> reserve.watch(roles, () -> identity().role() == NodeRole.MANAGER));
     }
     if (dataPlane != null) {

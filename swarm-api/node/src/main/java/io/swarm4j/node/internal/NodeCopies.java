@@ -83,7 +83,7 @@ final class NodeCopies {
                   + (node == null ? each.getKey().node() : node.hostname())
                   + " at "
                   + each.getValue().address()
-                  + " keeps trying to connect; stop the copy, empty its data directory, and let it join as a new node";
+                  + " keeps trying to connect; stop the copy, move its data directory aside, and let it join as a new node";
             })
         .distinct()
         .sorted()

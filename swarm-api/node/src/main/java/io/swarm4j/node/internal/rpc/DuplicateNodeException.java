@@ -14,7 +14,7 @@ public final class DuplicateNodeException extends UnavailableException {
     this(
         "another process holds a session as node "
             + node
-            + "; if its data directory was copied, stop the copy, empty its data directory, and let it join as a new node");
+            + "; if its data directory was copied, stop the copy, move its data directory aside, and let it join as a new node");
   }
 
   /** Creates the exception from the message that a manager has sent. */
