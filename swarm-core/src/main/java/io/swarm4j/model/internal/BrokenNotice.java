@@ -1,14 +1,12 @@
 package io.swarm4j.model.internal;
 
-import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
-import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * The part of a node's description with which a broken manager steps aside. The notice gives the
@@ -30,34 +28,23 @@ public final class BrokenNotice {
   }
 
   /**
-   * Withdraws the image of each declared worker that another healthy node could run. The other
-   * workers stay, because they may not need their manager.
+   * Withdraws the images of declared workers.
    *
-   * @param nodes the nodes in the broken manager's replica, which may be outdated
+   * @param hasOtherNode checks whether another node could run a worker. Other workers stay, because
+   *     they may not need their manager
    */
   public static NodeDescription withdrawWorkers(
       NodeDescription description,
-      NodeId self,
-      Collection<Node> nodes,
       Collection<Service> services,
-      BiPredicate<ServiceSpec, Node> eligibility) {
+      Predicate<ServiceSpec> hasOtherNode) {
     NodeDescription.Images images = description.images();
     if (images == null || description.declared().isEmpty()) {
       return description;
     }
-    List<Node> healthy =
-        nodes.stream()
-            .filter(
-                node ->
-                    !node.id().equals(self) && node.isSchedulable() && !isIn(node.description()))
-            .toList();
     List<String> kept = new ArrayList<>(images.registered());
     for (Service service : services) {
-      ServiceSpec spec = service.spec();
-      if (WorkerLabels.isWorker(spec)
-          && healthy.stream()
-              .anyMatch(node -> offers(node.description(), spec) && eligibility.test(spec, node))) {
-        kept.remove(image(spec));
+      if (WorkerLabels.isWorker(service.spec()) && hasOtherNode.test(service.spec())) {
+        kept.remove(image(service.spec()));
       }
     }
     return description.withImages(new NodeDescription.Images(kept, images.pulls()));

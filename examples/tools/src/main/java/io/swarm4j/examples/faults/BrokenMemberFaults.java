@@ -20,6 +20,7 @@ final class BrokenMemberFaults {
   private final List<Integer> all;
   private final Duration failover;
   private final Random random;
+  private int firewalls;
 
   BrokenMemberFaults(MemberCluster cluster, int size, Duration failover, Random random) {
     this.cluster = cluster;
@@ -69,7 +70,7 @@ final class BrokenMemberFaults {
 
   /** Closes the port for nodes, the Raft port or both. The other members must be able to write. */
   String closePorts(int member, Switchboard network) throws IOException, InterruptedException {
-    String ports = List.of("2377", "2378", "2377-2378").get(random.nextInt(3));
+    String ports = List.of("2377-2378", "2378", "2377").get(firewalls++ % 3);
     Map<String, Holder> held = cluster.heldBy(member);
     network.closePorts(member, ports);
     String outcome = "port " + ports + " was closed";

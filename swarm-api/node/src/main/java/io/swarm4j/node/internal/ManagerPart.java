@@ -21,6 +21,7 @@ import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.BrokenNotice;
 import io.swarm4j.network.dataplane.AddressPlan;
@@ -58,12 +59,14 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
 import io.swarm4j.node.internal.rpc.NodeServer;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.RoleChanges;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.DiskFullException;
+import io.swarm4j.store.internal.WorkerDeclarations;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
 import io.swarm4j.write.internal.ReadBarrier;
@@ -356,6 +359,25 @@ public final class ManagerPart implements AutoCloseable {
         .failure()
         .filter(why -> !(why instanceof DiskFullException))
         .map(Throwable::getMessage);
+  }
+
+  /**
+   * Checks whether another node could run a declared worker. The health of the other nodes counts
+   * only while this manager receives entries. A former leader that nobody could call has last seen
+   * all of them as down.
+   */
+  boolean hasOtherNodeFor(ServiceSpec worker) {
+    boolean current = hasKnownLeader() && logTrouble().isEmpty();
+    Eligibility eligibility = new Eligibility(settings.placement().filters());
+    return view().nodes().stream()
+        .filter(
+            node ->
+                !node.id().equals(self) && node.spec().availability() == Node.Availability.ACTIVE)
+        .filter(
+            node -> !current || (node.isSchedulable() && !BrokenNotice.isIn(node.description())))
+        .anyMatch(
+            node ->
+                WorkerDeclarations.of(node, worker) != null && eligibility.allows(worker, node));
   }
 
   /** Returns a message for each other voter that reports that it is broken. */

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Collects the facts about a running manager for {@link ManagerHealth}, on the loop of that class.
@@ -37,7 +38,8 @@ final class ManagerProbe implements ManagerHealth.Subject {
   private int checks;
   private long lastRevision;
   private final Set<NodeId> callers = ConcurrentHashMap.newKeySet();
-  private volatile boolean readPending;
+  private final AtomicInteger pendingReads = new AtomicInteger();
+  private volatile boolean readFailed;
   private volatile boolean readAnswered;
 
   ManagerProbe(ManagerPart part, MemberNode node) {
@@ -55,11 +57,12 @@ final class ManagerProbe implements ManagerHealth.Subject {
    * thread.
    */
   CompletionStage<Void> track(CompletionStage<Void> read) {
-    readPending = true;
-    return read.thenRun(
-        () -> {
-          readPending = false;
-          readAnswered = true;
+    pendingReads.incrementAndGet();
+    return read.whenComplete(
+        (done, failure) -> {
+          readFailed = failure != null;
+          readAnswered = failure == null;
+          pendingReads.decrementAndGet();
         });
   }
 
@@ -122,7 +125,7 @@ final class ManagerProbe implements ManagerHealth.Subject {
               + part.group().address());
     }
     // A connection is tried only while reads get no answer, so an idle manager opens none.
-    boolean unanswered = readPending && !readAnswered;
+    boolean unanswered = (readFailed || pendingReads.get() > 0) && !readAnswered;
     readAnswered = false;
     return Optional.ofNullable(unanswered ? part.view().node(leader) : null)
         .map(Node::manager)
@@ -140,7 +143,7 @@ final class ManagerProbe implements ManagerHealth.Subject {
   private boolean accepts(String address) {
     try (Socket socket = new Socket(Proxy.NO_PROXY)) {
       socket.connect(HostPort.parse(address).resolve(), CONNECT_MILLIS);
-      readPending = false;
+      readFailed = false;
       return true;
     } catch (IOException | SwarmException unreachable) {
       return false;

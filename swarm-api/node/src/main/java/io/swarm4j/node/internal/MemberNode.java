@@ -63,7 +63,6 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Question;
 import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
 import io.swarm4j.node.internal.rpc.RemoteManagers;
-import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
@@ -336,14 +335,8 @@ public final class MemberNode implements AutoCloseable {
       return description;
     }
     NodeDescription broken = BrokenNotice.add(description, cause.get());
-    View view = part.view();
     return heap.isPresent() || part.health().givesUpWorkers()
-        ? BrokenNotice.withdrawWorkers(
-            broken,
-            part.id(),
-            view.nodes(),
-            view.services(),
-            new Eligibility(settings.placement().filters())::allows)
+        ? BrokenNotice.withdrawWorkers(broken, part.view().services(), part::hasOtherNodeFor)
         : broken;
   }
 

@@ -2,6 +2,7 @@ package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.internal.DiskFullException;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,15 +25,14 @@ public final class DiskSpace {
    * manager.
    */
   public static void check(Path directory) {
-    long free = free(directory);
-    if (free < LEAST) {
+    if (!hasRoom(directory)) {
       throw new UnavailableException(
           String.format(
               Locale.ROOT,
               "%s has no room for a manager: %,d bytes are free, %,d are needed. Free some space and start"
                   + " again",
               directory,
-              free,
+              free(directory),
               LEAST),
           new IOException("No space left on device"));
     }
@@ -40,7 +40,23 @@ public final class DiskSpace {
 
   /** Checks whether a manager has enough free space to start. */
   public static boolean hasRoom(Path directory) {
-    return free(directory) >= LEAST;
+    return free(directory) >= LEAST || acceptsTrialFile(directory);
+  }
+
+  /** Tries a write, because the usable space leaves out the blocks that are reserved for root. */
+  private static boolean acceptsTrialFile(Path directory) {
+    Path trial = directory.resolve(".free-space");
+    try {
+      try (FileOutputStream out = new FileOutputStream(trial.toFile())) {
+        out.write(new byte[(int) LEAST]);
+        out.getFD().sync();
+      } finally {
+        Files.deleteIfExists(trial);
+      }
+      return true;
+    } catch (IOException full) {
+      return false;
+    }
   }
 
   private static long free(Path directory) {
