@@ -164,7 +164,21 @@ class NodeReachTest {
   }
 
   @Test
+  void onlyNodeIsNotDownWhileItReportsThatItsRuntimeIsAway() {
+    FakeNode node = swarm.connect(swarm.newNode());
+    for (int i = 0; i < 60; i++) {
+      node.say(new ToManager.Unfit(node.id, "wedged"));
+      swarm.time.advance(Duration.ofSeconds(1));
+    }
+    assertThat(swarm.state(node.id)).isEqualTo(NodeState.DISCONNECTED);
+
+    swarm.time.advance(Duration.ofMinutes(1));
+    assertThat(swarm.state(node.id)).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
   void statusOfAnUnfitNodeCarriesItsReasonUntilItRegisters() {
+    swarm.join();
     FakeNode node = swarm.connect(swarm.newNode());
     node.say(new ToManager.Unfit(node.id, "wedged"));
     swarm.time.settle();

@@ -120,8 +120,7 @@ public final class ImageBuild extends EngineStream<BuildResponseItem> {
     }
     ImageBuild modern = new ImageBuild(progress);
     modern.runBuildx(buildx.get(), images, request);
-    // Only the classic builder can join a named network, or build offline despite a line "#
-    // syntax".
+    // Only the classic builder can join a named network, or ignore a syntax directive offline.
     if (syntax.isEmpty() && modern.hasFailedOutsideOfCommands()) {
       classic.runClassic(engine, images, request, file);
       if (classic.hasSucceeded()) {
