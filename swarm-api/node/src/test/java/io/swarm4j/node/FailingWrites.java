@@ -27,7 +27,7 @@ final class FailingWrites {
   static final String PASSED = "every run has passed";
 
   /** A call that an operation repeats more often, such as an append, fails only this many times. */
-  private static final int MAX_OCCURRENCES = Integer.getInteger("occurrences", 4);
+  private static final int MAX_OCCURRENCES = Integer.getInteger("occurrences", 12);
 
   enum Operation {
     FOUNDING,
@@ -65,7 +65,7 @@ final class FailingWrites {
     for (String call : Files.readAllLines(recording.root.resolve("calls"))) {
       int occurrence = counts.merge(call, 1, Integer::sum);
       if (call.contains(" m" + recording.victim)
-          && call.matches(System.getProperty("calls"))
+          && (call + " " + occurrence).matches(System.getProperty("calls"))
           && occurrence <= MAX_OCCURRENCES) {
         runs.add(new FailingWrites(parent, operation, call, occurrence)::runAndReport);
       }
@@ -141,6 +141,8 @@ final class FailingWrites {
     members.write();
     if (operation == Operation.CHANGE_OF_VOTERS) {
       members.depose(victim); // The election after a leader's stop would store the voters again.
+      members.write();
+      members.assertLedgerOn(victim);
     } else if (operation == Operation.RECEIVED_SNAPSHOT) {
       members.stop(victim);
       members.fillSegment();

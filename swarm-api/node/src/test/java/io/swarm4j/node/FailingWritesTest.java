@@ -14,23 +14,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Makes the writes, syncs and renames of a manager fail in turn. By default, only the calls in the
- * table below fail. {@code -Dswarm4j.failing.calls=.*} selects all calls, as the weekly workflow
- * does.
+ * Makes the writes, syncs and renames of a manager fail in turn. By default, only the calls and
+ * occurrences in the table below fail. {@code -Dswarm4j.failing.calls=.*} selects all calls, as the
+ * weekly workflow does.
  */
 @Tag("integration")
 @Timeout(3600)
 class FailingWritesTest {
   @ParameterizedTest
   @CsvSource({
-    "FOUNDING, write .*raft-meta.tmp|sync .*/tmp",
-    "JOINING, rename .*member.tmp",
-    "ELECTION_AND_RESTART, write .*raft-meta.tmp",
-    "SNAPSHOT, rename .*log_inprogress_#",
-    "RECEIVED_SNAPSHOT, write .*raft-meta.conf.tmp|rename .*log_inprogress_#",
-    "CHANGE_OF_VOTERS, write .*raft-meta.conf.tmp",
-    "ROTATION_OF_ROOT, rename .*certificate.pem.tmp",
-    "SINGLE_MANAGER, rename .*data-keys.tmp"
+    "FOUNDING, (write .*raft-meta.tmp|sync .*/tmp) 1",
+    "JOINING, rename .*member.tmp 1",
+    "ELECTION_AND_RESTART, write .*raft-meta.tmp 1",
+    "SNAPSHOT, rename .*log_inprogress_# 1",
+    "RECEIVED_SNAPSHOT, (write .*raft-meta.conf.tmp|rename .*log_inprogress_#) 1",
+    "CHANGE_OF_VOTERS, write .*raft-meta.conf.tmp [47]",
+    "ROTATION_OF_ROOT, rename .*certificate.pem.tmp 1",
+    "SINGLE_MANAGER, rename .*data-keys.tmp 1"
   })
   void managerKeepsItsVotersAndConfirmedWrites(String operation, String calls, @TempDir Path root)
       throws Exception {
