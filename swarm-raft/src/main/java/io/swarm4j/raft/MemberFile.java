@@ -79,7 +79,8 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
       throw new CorruptDataException(
           file
               + " is damaged: expected a node id, a group id and the founders' node ids, one line"
-              + " each; the group id is the name of the folder beside it",
+              + " each; the group id is the name of the folder beside it. "
+              + DamageErrors.REMEDY,
           damaged);
     }
   }

@@ -283,7 +283,8 @@ public final class KeyVault {
       throw new UnavailableException(
           file
               + " cannot be read, and this manager's log cannot be decrypted without it: "
-              + FileErrors.reason(failed, file),
+              + FileErrors.reason(failed, file)
+              + "; restore the file or its permissions, or move the directory aside and let the manager join again",
           failed);
     }
   }

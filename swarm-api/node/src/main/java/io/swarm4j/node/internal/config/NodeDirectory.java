@@ -25,6 +25,7 @@ import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.util.Base64;
@@ -474,8 +475,8 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   private static StorageException damaged(Path file, Exception cause) {
-    return new StorageException(
-        file + " cannot be read: " + cause.getMessage() + "; " + REJOIN, cause);
+    String reason = cause instanceof NoSuchFileException ? "it is missing" : cause.getMessage();
+    return new StorageException(file + " cannot be read: " + reason + "; " + REJOIN, cause);
   }
 
   public synchronized void save(NodeCredentials credentials) {
