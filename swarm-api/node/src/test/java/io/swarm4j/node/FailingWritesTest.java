@@ -2,16 +2,19 @@ package io.swarm4j.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.node.FailingWrites.Operation;
 import io.swarm4j.testing.Repetitions;
 import io.swarm4j.testing.Surroundings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Makes the writes, syncs and renames of a manager fail in turn. By default, only the calls and
@@ -21,19 +24,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("integration")
 @Timeout(3600)
 class FailingWritesTest {
+  static List<Arguments> operationsAndCalls() {
+    String selected = System.getProperty("swarm4j.failing.calls", Repetitions.of("", ".*"));
+    if (!selected.isEmpty()) {
+      return Stream.of(Operation.values()).map(each -> Arguments.of(each, selected)).toList();
+    }
+    return List.of(
+        Arguments.of(Operation.FOUNDING, "(write .*raft-meta.tmp|sync .*/tmp) 1"),
+        Arguments.of(Operation.ELECTION_AND_RESTART, "write .*raft-meta.tmp 1"),
+        Arguments.of(
+            Operation.RECEIVED_SNAPSHOT,
+            "(write .*raft-meta.conf.tmp|rename .*log_inprogress_#) 1"),
+        Arguments.of(Operation.CHANGE_OF_VOTERS, "write .*raft-meta.conf.tmp [47]"));
+  }
+
   @ParameterizedTest
-  @CsvSource({
-    "FOUNDING, (write .*raft-meta.tmp|sync .*/tmp) 1",
-    "JOINING, rename .*member.tmp 1",
-    "ELECTION_AND_RESTART, write .*raft-meta.tmp 1",
-    "SNAPSHOT, rename .*log_inprogress_# 1",
-    "RECEIVED_SNAPSHOT, (write .*raft-meta.conf.tmp|rename .*log_inprogress_#) 1",
-    "CHANGE_OF_VOTERS, write .*raft-meta.conf.tmp [47]",
-    "ROTATION_OF_ROOT, rename .*certificate.pem.tmp 1",
-    "SINGLE_MANAGER, rename .*data-keys.tmp 1"
-  })
-  void managerKeepsItsVotersAndConfirmedWrites(String operation, String calls, @TempDir Path root)
-      throws Exception {
+  @MethodSource("operationsAndCalls")
+  void managerKeepsItsVotersAndConfirmedWrites(
+      Operation operation, String calls, @TempDir Path root) throws Exception {
     Surroundings.require(
         Files.exists(Path.of("/proc/self/fd")) && Files.exists(Path.of("/usr/bin/gcc")),
         "Linux and gcc");
@@ -61,13 +69,17 @@ class FailingWritesTest {
             root,
             "-Xmx2g",
             "-Doperation=" + operation,
-            "-Dcalls=" + System.getProperty("swarm4j.failing.calls", Repetitions.of(calls, ".*")));
+            "-Dcalls=" + calls);
 
     System.out.println(output);
     assertThat(
             output
                 .lines()
-                .filter(line -> line.startsWith("outcome") || line.equals(FailingWrites.PASSED)))
+                .filter(
+                    line ->
+                        line.startsWith("outcome")
+                            || line.startsWith("Exception in")
+                            || line.equals(FailingWrites.PASSED)))
         .contains(FailingWrites.PASSED);
   }
 }

@@ -137,7 +137,11 @@ public final class TestCluster implements AutoCloseable {
    * timeout. Polling is needed because {@code troubles()} cannot be watched.
    */
   public static void await(BooleanSupplier condition, Supplier<Object> otherwise) {
-    long end = System.nanoTime() + TestNodes.LIMIT.toNanos();
+    await(TestNodes.LIMIT, condition, otherwise);
+  }
+
+  static void await(Duration timeout, BooleanSupplier condition, Supplier<Object> otherwise) {
+    long end = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {
       assertThat(System.nanoTime() - end).as(() -> "still " + otherwise.get()).isNegative();
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));

@@ -7,6 +7,7 @@ import io.swarm4j.Records;
 import io.swarm4j.Workers;
 import io.swarm4j.node.internal.ManagerPart;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -22,6 +23,9 @@ import java.util.stream.Stream;
  * member. The member {@code m0} is the founder.
  */
 final class ThreeMembers implements AutoCloseable {
+  /** One step may found the cluster in a cold JVM, join two members and restart a failed one. */
+  private static final Duration TIMEOUT = TestNodes.LIMIT.multipliedBy(3);
+
   final TestCluster cluster;
   final SwarmNode[] nodes = new SwarmNode[3];
   private final List<String> confirmed = new ArrayList<>();
@@ -70,6 +74,7 @@ final class ThreeMembers implements AutoCloseable {
   static void eventually(Runnable step) {
     Throwable[] last = {null};
     TestCluster.await(
+        TIMEOUT,
         () -> {
           last[0] = catchThrowable(step::run);
           return last[0] == null;
