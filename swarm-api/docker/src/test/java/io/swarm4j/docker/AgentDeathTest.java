@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.Convergence;
 import io.swarm4j.Swarm;
 import io.swarm4j.docker.EngineProxy.Fate;
+import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
@@ -43,6 +44,9 @@ class AgentDeathTest {
           Swarm.builder()
               .dataDirectory(Path.of(args[1]))
               .network(false)
+              // With the default period, a node that needs over 30 s to register loses its tasks.
+              .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofSeconds(30)))
+              .startTimeout(Duration.ofMinutes(2))
               .runtime(
                   (node, time, loop) ->
                       DockerRuntime.builder(time, "death-test")
@@ -113,7 +117,7 @@ class AgentDeathTest {
             return new Fate.Hold(new CountDownLatch(1));
           });
       Process second = live(proxy.address().toString(), 3);
-      assertThat(between.await(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(between.await(150, TimeUnit.SECONDS)).isTrue();
       kill(second);
       // The third container was created but not started.
       assertThat(containers()).containsAll(running).hasSize(3);
