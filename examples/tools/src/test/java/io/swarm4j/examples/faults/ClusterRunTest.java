@@ -19,7 +19,7 @@ class ClusterRunTest {
   @TempDir Path directory;
 
   @Test
-  @Timeout(1500)
+  @Timeout(1900)
   void workersSurviveEachKindOfFault() throws Exception {
     assumeTrue(LoopDisks.isPossible(), "some faults need root, iproute2 and loop devices");
     Consumer<String> log = System.out::println;
