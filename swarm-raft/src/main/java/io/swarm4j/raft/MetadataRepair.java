@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class MetadataRepair {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataRepair.class);
 
-  /** The least number of terms that a member skips after it has lost its term. */
+  /** A member whose stored Raft term is lost raises its term by at least this number. */
   private static final long SKIPPED_TERMS = 1_000_000;
 
   private final Path group;

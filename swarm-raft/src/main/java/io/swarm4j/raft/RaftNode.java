@@ -145,7 +145,7 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
-  /** Tells the replica that this member works again after a failure of its predecessor. */
+  /** Tells the replica that the log works again, after this node has replaced a failed one. */
   void reportResumption() {
     stateMachine.reportTerm(appliedTerm());
   }
