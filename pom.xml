@@ -164,6 +164,8 @@
     <!-- The tiers of tests are selected by JUnit tags; see CONTRIBUTING.md. The default is the fast tier. -->
     <test.tier>fast</test.tier>
     <excludedGroups>slow | integration</excludedGroups>
+    <!-- The tag of the tests that the slow tier and the integration tier leave to the profile "weekly". -->
+    <deferred.groups>weekly</deferred.groups>
     <full.groups>slow</full.groups>
     <!-- The phase of the steps that only the default build runs. The profiles that add the tools set it to "none". -->
     <fast.tier.phase>verify</fast.tier.phase>
@@ -883,7 +885,7 @@
         <output.directory>target/full</output.directory>
         <test.tier>slow</test.tier>
         <groups>${full.groups}</groups>
-        <excludedGroups>integration</excludedGroups>
+        <excludedGroups>integration | ${deferred.groups}</excludedGroups>
         <fast.tier.phase>none</fast.tier.phase>
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
       </properties>
@@ -988,7 +990,7 @@
       <properties>
         <test.tier>integration</test.tier>
         <groups>integration</groups>
-        <excludedGroups/>
+        <excludedGroups>${deferred.groups}</excludedGroups>
         <fast.tier.phase>none</fast.tier.phase>
       </properties>
     </profile>
@@ -1105,6 +1107,20 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <!-- Adds the tests with the tag "weekly" to their tiers. -->
+      <id>weekly</id>
+      <activation>
+        <property>
+          <name>env.SWARM4J_WEEKLY</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <deferred.groups>nothing</deferred.groups>
+      </properties>
+    </profile>
+
     <profile>
       <id>jdk21</id>
       <activation>

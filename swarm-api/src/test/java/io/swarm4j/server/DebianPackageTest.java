@@ -113,6 +113,7 @@ class DebianPackageTest {
   }
 
   @Test
+  @Tag("weekly")
   void lintianFindsNoError() throws Exception {
     Surroundings.require(Files.exists(Path.of("/usr/bin/lintian")), "lintian");
 

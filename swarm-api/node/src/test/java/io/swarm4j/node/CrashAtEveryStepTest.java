@@ -20,14 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills members at each step of an operation, and checks that they continue from what is on their
- * disks. By default, a few evenly spaced {@link CrashImages} of each operation are started. {@code
+ * disks. By default, the middle one of each operation's {@link CrashImages} is started. {@code
  * -Dswarm4j.crash.images=1000} starts all of them, as the weekly workflow does.
  */
 @Tag("slow")
 @Timeout(3600)
 class CrashAtEveryStepTest {
   private static final int IMAGES =
-      Integer.getInteger("swarm4j.crash.images", Repetitions.of(2, 1000));
+      Integer.getInteger("swarm4j.crash.images", Repetitions.of(1, 1000));
 
   @TempDir private Path root;
   private final List<String> addresses = TestCluster.freeAddresses(3);

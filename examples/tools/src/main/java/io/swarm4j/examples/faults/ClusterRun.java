@@ -110,14 +110,6 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /**
-   * Injects up to the given number of faults, and stops at the first violation. Returns the
-   * violations, or an empty list if there were none.
-   */
-  List<String> run(int faults) throws IOException, InterruptedException {
-    return run(faults, List.of(Kind.values()));
-  }
-
-  /**
    * Injects up to {@code faults} faults of the selected kinds, one after another. During each
    * simple fault, performs a random action, such as draining a node. Returns the violated
    * guarantees, or an empty list if there were none.

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.examples.compare.Snapshot.Field;
 import io.swarm4j.testing.DockerHosts;
-import io.swarm4j.testing.Repetitions;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Tag;
@@ -14,10 +13,11 @@ import picocli.CommandLine;
 
 /** Runs a short version of {@code examples/run compare}. */
 class CompareTest {
-  private static final String SEQUENCES = Repetitions.of("2", "6");
+  private static final String SEQUENCES = "6";
 
   @Test
   @Tag("integration")
+  @Tag("weekly") // SwarmModeDifferenceTest compares a fixed sequence in every run.
   @Timeout(300)
   void randomCommandsShowNoUndeclaredDifference() {
     DockerHosts.require();

@@ -28,6 +28,7 @@ class FaultRunTest {
 
   @Test
   @Tag("integration")
+  @Tag("weekly") // ReusedAddressesTest checks the same faults in one JVM.
   @Timeout(1200)
   @SuppressWarnings("ClosingStandardOutputStreams") // The run only prints to the stream.
   void fiveManagersLoseNothingWhenTheyGetEachOthersAddresses() throws Exception {
