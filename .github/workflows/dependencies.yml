@@ -19,14 +19,14 @@ jobs:
       run:
         shell: bash -leo pipefail {0} # A login shell activates micromamba's environment.
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v4
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 17
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           environment-name: scan
           create-args: --channel conda-forge osv-scanner=2
