@@ -103,7 +103,7 @@ public class Ports {
       }
     }
     Arrays.sort(times);
-    return times[times.length / 2] / 1e3;
+    return (times[(times.length - 1) / 2] + times[times.length / 2]) / 2e3;
   }
 
   /** Returns the rate of a download of one second, in MB/s. */

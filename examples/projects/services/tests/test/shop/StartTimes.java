@@ -219,6 +219,7 @@ class StartTimes {
   }
 
   private static long median(List<Long> values) {
-    return values.stream().sorted().toList().get(values.size() / 2);
+    List<Long> sorted = values.stream().sorted().toList();
+    return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
   }
 }

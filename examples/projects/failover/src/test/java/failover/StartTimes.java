@@ -115,6 +115,7 @@ public final class StartTimes {
   }
 
   private static long median(List<long[]> all, int column) {
-    return all.stream().mapToLong(sample -> sample[column]).sorted().toArray()[all.size() / 2];
+    long[] sorted = all.stream().mapToLong(sample -> sample[column]).sorted().toArray();
+    return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 }

@@ -86,7 +86,7 @@ final class CliBench {
   }
 
   private static String median(List<Double> millis) {
-    return Measurement.rounded(millis.stream().sorted().toList().get(millis.size() / 2));
+    return Measurement.rounded(Median.of(millis.stream().mapToDouble(Double::doubleValue)));
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.swarm4j.examples.bench;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -142,17 +141,12 @@ final class CommitBench {
     }
 
     private String median(List<CommitLoad> loads) {
-      CommitLoad load =
-          loads.stream()
-              .sorted(Comparator.comparingDouble(this::figure))
-              .toList()
-              .get(loads.size() / 2);
       return String.format(
           Locale.ROOT,
           "%s%s (%s CPU us)",
-          Measurement.rounded(figure(load)),
+          Measurement.rounded(Median.of(loads.stream().mapToDouble(this::figure))),
           isLatency() ? " ms" : "/s",
-          Measurement.rounded(load.cpuMicros()));
+          Measurement.rounded(Median.of(loads.stream().mapToDouble(CommitLoad::cpuMicros))));
     }
   }
 }

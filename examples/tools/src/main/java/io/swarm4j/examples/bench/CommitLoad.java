@@ -57,7 +57,7 @@ record CommitLoad(double perSecond, double medianMicros, double p99Micros, doubl
     Arrays.sort(sorted);
     return new CommitLoad(
         sorted.length / took,
-        sorted[sorted.length / 2] / 1e3,
+        Median.of(Arrays.stream(sorted).asDoubleStream()) / 1e3,
         sorted[(int) (sorted.length * 0.99)] / 1e3,
         cpu / 1e3 / sorted.length);
   }

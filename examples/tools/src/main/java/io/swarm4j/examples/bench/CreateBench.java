@@ -24,7 +24,7 @@ final class CreateBench {
       measure(swarm, extent.of(WARM_UP, 1));
       for (int i = 0; i < samples; i++) {
         double[] each = measure(swarm, extent.of(CREATES, 3));
-        medians[i] = each[each.length / 2];
+        medians[i] = Median.of(each);
         tails[i] = each[each.length * 99 / 100];
       }
     }

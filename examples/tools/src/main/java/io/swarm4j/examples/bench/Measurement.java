@@ -25,9 +25,7 @@ record Measurement(
   static final double NO_TARGET = -1;
 
   double median() {
-    double[] sorted = samples.clone();
-    Arrays.sort(sorted);
-    return sorted[sorted.length / 2];
+    return Median.of(samples);
   }
 
   /**

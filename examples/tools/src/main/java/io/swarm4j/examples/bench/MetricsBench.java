@@ -52,7 +52,7 @@ final class MetricsBench {
     int writes = extent.of(WRITES, 2);
     try (Swarm swarm = CreateBench.swarm()) {
       all.add(
-          slowdown("create", swarm, extent, () -> CreateBench.measure(swarm, writes)[writes / 2]));
+          slowdown("create", swarm, extent, () -> Median.of(CreateBench.measure(swarm, writes))));
     }
     try (BenchFolder folder = BenchFolder.make();
         Swarm swarm =
@@ -92,10 +92,8 @@ final class MetricsBench {
    * garbage collection does not distort.
    */
   private static double ratio(Swarm swarm, DoubleSupplier work, int turns, RandomGenerator order) {
-    return DoubleStream.generate(() -> turn(swarm, work, order.nextBoolean()))
-        .limit(turns)
-        .sorted()
-        .toArray()[turns / 2];
+    return Median.of(
+        DoubleStream.generate(() -> turn(swarm, work, order.nextBoolean())).limit(turns));
   }
 
   /**

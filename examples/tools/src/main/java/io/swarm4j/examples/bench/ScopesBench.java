@@ -6,7 +6,6 @@ import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.sim.SimulatedRuntime;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -99,9 +98,9 @@ final class ScopesBench {
         base[round] = micros(alone, request);
         crowded[round] = micros(amongMany, request);
       }
-      ratios[Math.max(0, i)] = median(crowded) / median(base);
+      ratios[Math.max(0, i)] = Median.of(crowded) / Median.of(base);
     }
-    String peer = "alone " + Measurement.rounded(median(base)) + " µs";
+    String peer = "alone " + Measurement.rounded(Median.of(base)) + " µs";
     return new Measurement("scopes: " + name, "times", ratios, false, TARGET, peer);
   }
 
@@ -109,10 +108,5 @@ final class ScopesBench {
     long begin = System.nanoTime();
     request.accept(tenant);
     return (System.nanoTime() - begin) / 1e3;
-  }
-
-  private static double median(double[] values) {
-    Arrays.sort(values);
-    return values[values.length / 2];
   }
 }
