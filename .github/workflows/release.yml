@@ -1,4 +1,4 @@
-# Publishes the version of a tag. CONTRIBUTING.md lists the variables and secrets that this workflow needs.
+# Publishes the version of a tag. docs/contributors/releases.md lists the variables and secrets that this workflow needs.
 name: Release
 
 on:
@@ -39,8 +39,8 @@ jobs:
           SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
           SWARM4J_MAINTAINER: ${{ vars.SWARM4J_MAINTAINER }}
         run: |
-          : "${SIGNING_KEY:?supply this secret, as CONTRIBUTING.md describes under Releases}"
-          : "${SWARM4J_MAINTAINER:?supply this variable, as CONTRIBUTING.md describes under Releases}"
+          : "${SIGNING_KEY:?supply this secret, as docs/contributors/releases.md describes}"
+          : "${SWARM4J_MAINTAINER:?supply this variable, as docs/contributors/releases.md describes}"
           GNUPGHOME=$(mktemp -d)
           export GNUPGHOME
           trap 'gpgconf --kill gpg-agent; rm -rf "$GNUPGHOME"' EXIT

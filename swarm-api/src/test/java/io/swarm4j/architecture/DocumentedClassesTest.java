@@ -37,7 +37,8 @@ class DocumentedClassesTest {
   @Test
   void theChecklistForANewFieldNamesClassesThatExist() throws IOException {
     assertEachIsOneFile(
-        Stream.of(Files.readString(ROOT.resolve("CONTRIBUTING.md")).split("\n## "))
+        Stream.of(
+                Files.readString(ROOT.resolve("docs/contributors/changing-code.md")).split("\n## "))
             .filter(section -> section.startsWith("Add a field"))
             .findFirst()
             .orElseThrow());
