@@ -9,16 +9,12 @@
   <version>1</version>
   <packaging>pom</packaging>
 
-  <name>Projects of others</name>
+  <name>Samples and fixtures</name>
   <description>Applications that have Swarm4J as a dependency, each with a pom of its own.</description>
 
   <modules>
     <module>plain</module>
-    <module>everything</module>
-    <module>modular</module>
     <module>spring-boot-3</module>
-    <module>spring-boot-4</module>
-    <module>libraries</module>
     <module>cluster</module>
     <module>tomcat</module>
     <module>services</module>
@@ -26,5 +22,9 @@
     <module>payments</module>
     <module>accounts</module>
     <module>failover</module>
+    <module>../tools/fixtures/everything</module>
+    <module>../tools/fixtures/modular</module>
+    <module>../tools/fixtures/libraries</module>
+    <module>../tools/fixtures/spring-boot-4</module>
   </modules>
 </project>

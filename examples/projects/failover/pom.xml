@@ -64,6 +64,11 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The default version of Maven 3.8 ignores maven.compiler.release. -->
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.14.1</version>
+      </plugin>
+      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
       </plugin>

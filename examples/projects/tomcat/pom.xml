@@ -45,6 +45,11 @@
     <testSourceDirectory>test</testSourceDirectory>
     <plugins>
       <plugin>
+        <!-- The default version of Maven 3.8 ignores maven.compiler.release. -->
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.14.1</version>
+      </plugin>
+      <plugin>
         <!-- The test deploys the unpacked application in target/shop. -->
         <artifactId>maven-war-plugin</artifactId>
         <version>3.4.0</version>

@@ -61,6 +61,38 @@ class ManualTest {
   }
 
   @Test
+  void theIndexOfTheExamplesListsEverySampleAndFixture() throws IOException {
+    String index = Files.readString(Path.of("README.md"));
+
+    for (String folder : List.of("projects", "tools/fixtures")) {
+      assertThat(entries(Path.of(folder)))
+          .filteredOn(project -> Files.exists(project.resolve("pom.xml")))
+          .isNotEmpty()
+          .allMatch(
+              project -> index.contains("](" + folder + "/" + name(project) + ")"),
+              "is listed in the index");
+    }
+  }
+
+  @Test
+  void theFiguresOfTheReadmeAreThoseOfThePerformancePage() throws IOException {
+    List<String> measured = Files.readAllLines(DOCS.resolve("performance.md"));
+    List<String> headlines =
+        Files.readAllLines(ROOT.resolve("README.md")).stream()
+            .dropWhile(line -> !line.equals("| measurement | benchmark | result |"))
+            .takeWhile(line -> !line.isEmpty())
+            .skip(2)
+            .map(row -> row.substring(row.indexOf('|', 1)))
+            .toList();
+
+    assertThat(headlines)
+        .isNotEmpty()
+        .allMatch(
+            cells -> measured.stream().anyMatch(row -> row.startsWith(cells)),
+            "begins a row of performance.md");
+  }
+
+  @Test
   void theJavadocOverviewNamesTwentyPublicTypes() throws IOException {
     String overview = Files.readString(ROOT.resolve(".ci/site-files/overview.html"));
     List<String> types = TYPE.matcher(overview).results().map(link -> link.group(1)).toList();
