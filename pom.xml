@@ -161,7 +161,7 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Set this to true to print a line for each test class. -->
     <surefire.printSummary>false</surefire.printSummary>
-    <!-- The tiers of tests are selected by JUnit tags; see CONTRIBUTING.md. The default is the fast tier. -->
+    <!-- The tiers of tests are selected by JUnit tags; see docs/contributors/tests.md. The default is the fast tier. -->
     <test.tier>fast</test.tier>
     <excludedGroups>slow | integration</excludedGroups>
     <!-- The tag of the tests that the slow tier and the integration tier leave to the profile "weekly". -->

@@ -165,7 +165,7 @@
         <plugins>
           <plugin>
             <!--
-              Programs written against a released version must compile and run with this one: see CONTRIBUTING.md. All artifacts
+              Programs written against a released version must compile and run with this one: see docs/contributors/changing-code.md. All artifacts
               are compared at once, because a class may move from one to another.
             -->
             <groupId>com.github.siom79.japicmp</groupId>
