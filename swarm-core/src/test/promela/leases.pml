@@ -15,6 +15,13 @@
  *   REVIVES_LEASE    A heartbeat response renews a lease that has already expired.
  *   COUNTS_REFUSAL   A deposed leader acts as if a majority still confirmed its leadership.
  *   FORGETS_LEASES   A new leader does not wait for the leases that the former leader granted.
+ *
+ * With WRITER, the task is a program that ignores its lease, and works until it is killed. The
+ * successor then also stands for a task of another service on the same storage. These macros apply:
+ *   NO_GUARD         Only the node's process, which can pause, stops the task.
+ *   COMMAND          A fence command must succeed before an expired lease ends the task.
+ *   REPORTS          The node stays in contact, and reports a task that it has not stopped.
+ * NO_GUARD yields two writers, unless one of the other two is defined as well.
  */
 #define LEASE 3
 #define GRACE 1
@@ -49,7 +56,13 @@ mtype message[2] = none;
 byte age[2];
 
 #define held(p) (left[p] > GRACE)
+#ifdef WRITER
+/* Whether the storage rejects the node. */
+bit fenced;
+#define works(p) (running[p] && !fenced)
+#else
 #define works(p) (running[p] && left[p] > 0)
+#endif
 
 inline hear(l, p) {
   if
@@ -106,6 +119,12 @@ end:
   do
   :: d_step {
        countDown(left[0]); countDown(left[1]); countDown(wait[0]); countDown(wait[1]);
+#if defined(WRITER) && !defined(NO_GUARD)
+       running[0] = running[0] && left[0] > 0; running[1] = running[1] && left[1] > 0;
+#endif
+#ifdef REPORTS
+       wait[term] = (running[0] || running[1] -> FENCE : wait[term]);
+#endif
        age[0] = (message[0] == none -> 0 : min(age[0] + 1, LEASE));
        age[1] = (message[1] == none -> 0 : min(age[1] + 1, LEASE));
        sinceElection = min(sinceElection + term, LEASE)
@@ -122,7 +141,12 @@ end:
        ended = 1
 #endif
      }
+#ifdef COMMAND
+  :: d_step { wait[term] == 0 -> fenced = 1 }
+  :: d_step { fenced -> ended = 1 }
+#else
   :: d_step { wait[term] == 0 -> ended = 1 }
+#endif
 #ifdef NO_GATE
   :: successor = 1
 #else

@@ -347,6 +347,17 @@ public final class Agent implements AutoCloseable {
     }
 
     @Override
+    public List<ToManager.TaskReport> fencedTasks() {
+      TaskStatus mayRun = TaskStatus.of(TaskState.NEW, loop.now(), "");
+      // The policy of an adopted task is unknown until the task is assigned.
+      return runs.values().stream()
+          .filter(run -> run.isAssigned() ? run.isFenced() : run.isLive())
+          .filter(run -> !run.isAbandoned() && run.status().state().isAfter(TaskState.READY))
+          .map(run -> new ToManager.TaskReport(run.id(), run.isOver() ? run.status() : mayRun))
+          .toList();
+    }
+
+    @Override
     public void opened(long session, Managers.Link link) {
       expelled = false;
       streams = new TaskStreams(loop, session, Agent.this::container, meter, link::send);

@@ -6,6 +6,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Callbacks;
@@ -143,7 +144,8 @@ final class AgentShutdown {
     return run.isLive()
         && run.isAssigned()
         && (run.isFenced()
-            || run.assignment().service().disconnect() instanceof DisconnectPolicy.StopAfter);
+            || FenceLabels.policy(run.assignment().service())
+                instanceof DisconnectPolicy.StopAfter);
   }
 
   void checkAllAcknowledged() {

@@ -6,6 +6,7 @@ import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.Durations;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
@@ -147,7 +148,7 @@ final class Fencing {
     boolean minds =
         run.isFenced()
             ? run.status().state().isAfter(TaskState.READY)
-            : run.assignment().service().disconnect() instanceof DisconnectPolicy.StopAfter;
+            : FenceLabels.policy(run.assignment().service()) instanceof DisconnectPolicy.StopAfter;
     if (minds && run.isLive() && !guards.containsKey(run)) {
       guard(run);
     }
@@ -183,7 +184,7 @@ final class Fencing {
   }
 
   private Duration limit(TaskRun run) {
-    DisconnectPolicy policy = run.assignment().service().disconnect();
+    DisconnectPolicy policy = FenceLabels.policy(run.assignment().service());
     return policy instanceof DisconnectPolicy.Fence fence
         ? timing.lease(fence.after())
         : timing.isolationLimit(
@@ -225,6 +226,7 @@ final class Fencing {
       this.container = Objects.requireNonNull(run.container());
       this.lease = new TaskLease(loop, deadline(run));
       this.cause = cause(run);
+      lease.publish(cause.grace());
     }
 
     void renew() {
@@ -232,6 +234,7 @@ final class Fencing {
       if (lease.renew(deadline(run))) {
         watchdog.execute(this::check);
       }
+      lease.publish(cause.grace());
     }
 
     /**

@@ -43,6 +43,9 @@ final class ManagerConnection {
     /** Returns the registration message with which the node requests a new session. */
     ToManager.Register registration(@Nullable List<Volumes.Held> volumes);
 
+    /** Returns the reports on fenced tasks for a {@link ToManager.Unfit} message. */
+    List<ToManager.TaskReport> fencedTasks();
+
     /** Called when the leader has opened a session. */
     void opened(long session, Managers.Link link);
 
@@ -172,7 +175,10 @@ final class ManagerConnection {
     long mine = ++connection;
     MonotonicTime begun = MonotonicTime.now(loop);
     try {
-      ToManager first = outage.isPresent() ? new ToManager.Unfit(node, outage.get()) : register();
+      ToManager first =
+          outage.isPresent()
+              ? new ToManager.Unfit(node, outage.get(), listener.fencedTasks())
+              : register();
       Managers.Link fresh =
           managers.connect(
               message ->

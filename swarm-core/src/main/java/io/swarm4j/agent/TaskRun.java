@@ -2,6 +2,7 @@ package io.swarm4j.agent;
 
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.internal.LastingContainer;
+import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
@@ -11,6 +12,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.Loop;
@@ -255,6 +257,11 @@ final class TaskRun {
     }
     Container made = agent.runtime().create(files.context(latest));
     container = made;
+    if (FenceLabels.isSingleWriter(latest.service()) && !(made instanceof TaskLease.Guarded)) {
+      String text =
+          "the runtime of this image has no lease guard, which a single writer needs; run the task as a container or a host process";
+      throw new TaskFailure(new Reason.StartFailed(text), text);
+    }
     become(TaskState.ACCEPTED, "accepted");
     become(TaskState.PREPARING, "preparing");
     made.onProgress(reason -> loop.execute(() -> progress(reason)));
@@ -392,6 +399,15 @@ final class TaskRun {
           (done, failure) -> {
             if (failure != null) {
               LOG.warn("task {} could not be stopped gracefully", id, failure);
+            }
+            if (failure != null && isFenced() && status.state().isAfter(TaskState.READY)) {
+              lingers(
+                  "the node could not stop the task, so its successor waits until it has exited");
+              Objects.requireNonNull(container)
+                  .exit()
+                  .whenCompleteAsync(
+                      (exit, neverStarted) -> become(cause.end(status, loop.now())), loop);
+              return;
             }
             become(cause.end(status, loop.now()));
           },

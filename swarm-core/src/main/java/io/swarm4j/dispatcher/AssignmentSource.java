@@ -21,6 +21,7 @@ import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.VersionedNames;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ScopePolicies;
+import io.swarm4j.volume.internal.SingleWriters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,8 @@ final class AssignmentSource {
   private AssignmentSource() {}
 
   static Assignment of(View view, Task task) {
-    ServiceSpec spec = withParameters(view, task, view.specOf(task));
+    ServiceSpec spec =
+        SingleWriters.withUsedMounts(view, task, withParameters(view, task, view.specOf(task)));
     if (!task.isDesiredAlive()) {
       spec = withStopGrace(spec, view.stopGraceOf(task));
     }

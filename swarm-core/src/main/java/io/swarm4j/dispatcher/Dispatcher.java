@@ -24,6 +24,7 @@ import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.volume.internal.StorageFence;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import java.time.Instant;
 import java.util.List;
@@ -62,6 +63,7 @@ public final class Dispatcher implements Reconciler {
   private @Nullable UsageHandover handover;
   private @Nullable ControlLoop controlLoop;
   private @Nullable Control control;
+  private @Nullable StorageFence fence;
   private long lastSession;
 
   /** Creates a dispatcher that listens to the commits of {@code store}. */
@@ -98,6 +100,10 @@ public final class Dispatcher implements Reconciler {
    */
   public void attach(ControlLoop newControlLoop) {
     controlLoop = newControlLoop;
+  }
+
+  void fenceWith(StorageFence command) {
+    fence = command;
   }
 
   /**
@@ -230,6 +236,9 @@ public final class Dispatcher implements Reconciler {
       peer.out.accept(new ToNode.Refused(NOT_LEADING));
       return;
     }
+    unfit.ended().stream()
+        .filter(report -> !report.status().state().isTerminal())
+        .forEach(report -> leases.stillRuns(unfit.node(), report.task()));
     Session open = sessions.of(unfit.node());
     // Closes the node's session if it is still open although the node reports that it has shut down
     // its tasks. The node's request to close the session was either lost or has not arrived yet.
@@ -362,7 +371,7 @@ public final class Dispatcher implements Reconciler {
     control = newControl;
     handover = new UsageHandover(loop, Objects.requireNonNull(controlLoop), streams, ledger);
     ledger.begin(newControl, tx);
-    leases.begin(newControl, controlLoop, tx);
+    leases.begin(newControl, controlLoop, fence, tx);
     liveness.begin(newControl, Objects.requireNonNull(controlLoop), tx);
   }
 

@@ -6,6 +6,7 @@ import io.swarm4j.model.DisconnectPolicy.Fence;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.FormerLeases;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.orchestrator.Control;
@@ -151,7 +152,7 @@ final class FormerTiming {
     NodeTiming timing = NodeTiming.of(state.cluster().spec());
     Duration longest = timing.fence(Duration.ZERO, Duration.ZERO);
     for (Service service : state.services()) {
-      if (service.spec().disconnect() instanceof Fence fence) {
+      if (FenceLabels.policy(service.spec()) instanceof Fence fence) {
         Duration grace = service.spec().task().container().effectiveStopGrace();
         Duration own = timing.fence(fence.after(), grace).plus(grace);
         longest = own.compareTo(longest) > 0 ? own : longest;
@@ -189,7 +190,8 @@ final class FormerTiming {
     // NodeLiveness.committed).
     Duration longest = null;
     for (Task task : tx.tasks()) {
-      if (!task.state().isTerminal() && tx.specOf(task).disconnect() instanceof Fence fence) {
+      if (!task.state().isTerminal()
+          && FenceLabels.policy(tx.specOf(task)) instanceof Fence fence) {
         Duration own = fence.after().plus(beats);
         longest = longest == null || own.compareTo(longest) > 0 ? own : longest;
       }

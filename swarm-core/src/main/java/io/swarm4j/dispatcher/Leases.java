@@ -2,12 +2,14 @@ package io.swarm4j.dispatcher;
 
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.FormerLeases;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.model.internal.TaskEnds;
@@ -20,6 +22,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.volume.internal.StorageFence;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -66,6 +69,7 @@ final class Leases {
   private final FormerTiming formerTiming;
   private final Map<TaskId, Lease> leases = new LinkedHashMap<>();
   private @Nullable ControlLoop writes;
+  private @Nullable StorageFencing fencing;
 
   /**
    * A time-limited permission to run a task that must never overlap with its replacement. The task
@@ -84,8 +88,10 @@ final class Leases {
      */
     private @Nullable Session holder;
 
-    /** The time when this leader started to track the task. */
-    private final MonotonicTime since;
+    /** When this leader started to track the task, or last learned that it has not stopped. */
+    private MonotonicTime since;
+
+    private @Nullable Node node;
 
     private boolean expired;
     private Timer timer = Timer.NONE;
@@ -117,7 +123,9 @@ final class Leases {
    * concerns all tasks that are assigned to a node and may run only while they hold a lease. Any of
    * them may be running, so each lease is measured from now.
    */
-  void begin(Control control, ControlLoop controlLoop, Transaction tx) {
+  void begin(
+      Control control, ControlLoop controlLoop, @Nullable StorageFence fence, Transaction tx) {
+    fencing = new StorageFencing(loop, control, fence);
     writes = controlLoop;
     formerTiming.begin(control, tx);
     tx.tasks().forEach(task -> track(tx, task, true));
@@ -141,8 +149,9 @@ final class Leases {
   private void track(State state, Task task, boolean given) {
     if (task.holdsNode()
         && !task.state().isBefore(TaskState.ASSIGNED)
-        && state.specOf(task).disconnect() instanceof DisconnectPolicy.Fence fence) {
+        && FenceLabels.policy(state.specOf(task)) instanceof DisconnectPolicy.Fence fence) {
       Lease lease = new Lease(task, fence.after(), given, MonotonicTime.now(loop));
+      lease.node = state.node(Objects.requireNonNull(task.nodeId()));
       leases.put(task.id(), lease);
       checkAfter(lease, remaining(state, lease));
     }
@@ -226,6 +235,16 @@ final class Leases {
         && FormerLeases.of(state.cluster()).recovered();
   }
 
+  /**
+   * Restarts the wait for a task that its node, which has no session, has not been able to stop.
+   */
+  void stillRuns(NodeId node, TaskId task) {
+    Lease lease = leases.get(task);
+    if (lease != null && node.equals(lease.task.nodeId())) {
+      lease.since = MonotonicTime.now(loop);
+    }
+  }
+
   private Duration remaining(State state, Lease lease) {
     Duration grace = state.stopGraceOf(lease.task);
     MonotonicTime heard =
@@ -269,7 +288,11 @@ final class Leases {
       silent.accept(node);
     }
     boolean restarted = sessions.of(node) != null;
-    Objects.requireNonNull(writes).offer(tx -> end(tx, lease.task.id(), node, restarted));
+    TaskId id = lease.task.id();
+    StorageFencing storage = Objects.requireNonNull(fencing);
+    Objects.requireNonNull(writes)
+        .offer(
+            tx -> storage.before(tx, id, lease.node, fenced -> end(fenced, id, node, restarted)));
   }
 
   private static void end(Transaction tx, TaskId id, NodeId node, boolean restarted) {

@@ -8,6 +8,7 @@ import io.swarm4j.store.Store;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
+import io.swarm4j.volume.internal.StorageFence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,10 @@ public final class Manager {
     List<Reconciler> all = new ArrayList<>();
     all.add(dispatcher);
     all.addAll(components);
+    components.stream()
+        .filter(StorageFence.class::isInstance)
+        .findFirst()
+        .ifPresent(fence -> dispatcher.fenceWith((StorageFence) fence));
     this.control = new ControlLoop(store, loop, chance, all);
     this.dispatcher.attach(control);
   }

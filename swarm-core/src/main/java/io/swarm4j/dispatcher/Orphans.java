@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.Transaction;
 
 /**
@@ -62,7 +63,7 @@ public final class Orphans {
   }
 
   private static boolean isKept(ServiceSpec spec) {
-    return spec.disconnect() instanceof DisconnectPolicy.Keep || GuestServices.isGuest(spec);
+    return FenceLabels.policy(spec) instanceof DisconnectPolicy.Keep || GuestServices.isGuest(spec);
   }
 
   private static void orphan(Transaction tx, Task task, NodeId node, String why) {

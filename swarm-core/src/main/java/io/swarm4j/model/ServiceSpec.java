@@ -2,6 +2,7 @@ package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
+import io.swarm4j.model.internal.FenceLabels;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -215,10 +216,11 @@ public record ServiceSpec(
 
   /**
    * {@return whether the service has the {@link DisconnectPolicy.Fence} policy, which allows at
-   * most one running task for each slot}
+   * most one running task for each slot} The policy can also come from the label {@code
+   * swarm4j.on-disconnect} or {@code swarm4j.storage.single-writer}.
    */
   public boolean isFenced() {
-    return isFenced(disconnect);
+    return isFenced(FenceLabels.policy(this));
   }
 
   /**

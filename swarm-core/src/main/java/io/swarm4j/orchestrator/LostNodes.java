@@ -13,6 +13,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
@@ -136,7 +137,7 @@ final class LostNodes {
         || node.spec().availability() == Availability.DRAIN) {
       return true;
     }
-    DisconnectPolicy policy = service.spec().disconnect();
+    DisconnectPolicy policy = FenceLabels.policy(service.spec());
     if (policy instanceof DisconnectPolicy.Keep) {
       note(tx, task, node, "the task is kept until the node returns");
       return false;
@@ -260,7 +261,7 @@ final class LostNodes {
   }
 
   static boolean prefersOriginal(Service service) {
-    return service.spec().disconnect() instanceof DisconnectPolicy.ReplaceAfter later
+    return FenceLabels.policy(service.spec()) instanceof DisconnectPolicy.ReplaceAfter later
         && later.onReturn() == Survivor.ORIGINAL;
   }
 

@@ -19,6 +19,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -489,7 +490,7 @@ final class Moves {
     // That may be the previous spec, while an update waits for jobs, canaries or approval. The
     // previous spec can forbid overlaps even if the newest spec does not.
     UpdateOrder order =
-        service.spec().isFenced()
+        service.spec().isFenced() || FenceLabels.isSingleWriter(tx.specOf(task))
             ? UpdateOrder.STOP_FIRST
             : present.spec().effectiveUpdate().order();
     return restarts.succeed(

@@ -10,7 +10,9 @@ import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.SingleWriters;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +116,7 @@ final class NewTasks {
     }
     TaskStatus status =
         new TaskStatus(TaskState.NEW, tx.now(), "created", start.err(), start.held(), null);
-    return tx.put(
+    Task task =
         new Task(
             control.ids().task(),
             Meta.NEW,
@@ -128,6 +130,17 @@ final class NewTasks {
             List.of(),
             iteration,
             tx.revision(),
-            takeover));
+            takeover);
+    if (service.spec().task().container().mounts().isEmpty()) {
+      return tx.put(task);
+    }
+    if (FenceLabels.isSingleWriter(tx.specOf(task))) {
+      SingleWriters.note(tx, task);
+    }
+    Task holder =
+        start.desired() == TaskState.READY
+            ? null
+            : StorageGate.holder(tx, task.withMeta(Meta.NEW.in(service.scope())));
+    return tx.put(holder == null ? task : TaskWrites.waitingFor(tx, task, holder));
   }
 }

@@ -13,6 +13,7 @@ import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
 import java.time.Duration;
@@ -25,8 +26,8 @@ import java.util.Objects;
  * <p>A task is outdated if its task spec or endpoint spec differs from the current one. If only the
  * placement differs, the task is kept on two conditions. Its node must satisfy the new placement,
  * and the new placement must not add a required affinity rule or topology limit. Changing the
- * replicas, labels or policies replaces no task. Neither does setting a field explicitly to its
- * default value.
+ * replicas, labels or policies replaces no task, except for the labels that fence tasks. Nor does
+ * setting a field explicitly to its default value.
  *
  * <p>A task of an earlier spec is also outdated if it has an old version of a secret or config
  * whose change policy is {@code RESTART}.
@@ -49,7 +50,7 @@ public final class OutdatedTasks {
     }
     ServiceSpec old = service.specAt(task.specVersion());
     ServiceSpec now = service.spec();
-    if (old == null) {
+    if (old == null || !FenceLabels.fenceAlike(old, now)) {
       return true;
     }
     TaskSpec oldTask = old.task();
@@ -166,6 +167,7 @@ public final class OutdatedTasks {
    */
   static boolean isOfSameRelease(ServiceSpec old, ServiceSpec now) {
     return old.endpoint().equals(now.endpoint())
+        && FenceLabels.fenceAlike(old, now)
         && old.task().placement().equals(now.task().placement())
         && runsTheSame(old.task(), now.task());
   }

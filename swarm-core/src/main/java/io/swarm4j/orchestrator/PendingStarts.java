@@ -7,7 +7,10 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,6 +50,9 @@ final class PendingStarts {
    * for each of these tasks to terminate.
    */
   private final Set<TaskId> living = new HashSet<>();
+
+  /** The starts that wait only for the {@link StorageGate}. */
+  private final Set<Start> awaitingStorage = new LinkedHashSet<>();
 
   private final BiConsumer<Task, Transaction> overdue;
   private final RestartingNodes restarting;
@@ -108,6 +114,7 @@ final class PendingStarts {
     starts.clear();
     byPredecessor.clear();
     living.clear();
+    awaitingStorage.clear();
   }
 
   /** Checks whether a task is still waiting for its restart delay to pass. */
@@ -360,19 +367,20 @@ final class PendingStarts {
     Start start = starts.get(task.id());
     if (start != null) {
       tx.put(task.withStatus(task.status().because(start.reason(), "")));
-    } else if (waitedForServices(tx, task)) {
+    } else if (waitedAtGate(tx, task)) {
       TaskWrites.release(tx, task);
     }
   }
 
   /**
-   * Checks whether a task that has not been started is waiting for the services that it depends on.
-   * Returns false if it is waiting for the task that it replaces to stop. Use this method only for
-   * a task that has no entry in {@code starts}.
+   * Checks whether a task that has not been started is waiting for the services that it depends on,
+   * or for its storage. Returns false if it is waiting for the task that it replaces to stop. Use
+   * this method only for a task that has no entry in {@code starts}.
    */
-  private static boolean waitedForServices(Transaction tx, Task task) {
+  private static boolean waitedAtGate(Transaction tx, Task task) {
     Takeover takeover = task.takeover();
-    return !tx.specOf(task).task().dependsOn().isEmpty()
+    TaskSpec spec = tx.specOf(task).task();
+    return !(spec.dependsOn().isEmpty() && spec.container().mounts().isEmpty())
         && (takeover == null
             || takeover.startsFirst()
             || Takeovers.predecessors(tx, task).isEmpty());
@@ -398,8 +406,38 @@ final class PendingStarts {
     }
   }
 
+  /** Starts the tasks whose storage has become free. */
+  void retryStorage(Transaction tx) {
+    for (Start start : List.copyOf(awaitingStorage)) {
+      if (tx.isFull()) {
+        control.again();
+        return;
+      }
+      awaitingStorage.remove(start);
+      release(start, tx);
+    }
+  }
+
+  /** Checks whether a start must wait for another writer, and shows that in the task's status. */
+  private boolean awaitsStorage(Start start, Transaction tx) {
+    Task task = starts.get(start.task) == start ? tx.task(start.task) : null;
+    if (task == null || task.desiredState() != TaskState.READY || task.state().isTerminal()) {
+      return false;
+    }
+    Task holder = StorageGate.holder(tx, task);
+    if (holder != null && isHeld(task) && Takeovers.predecessors(tx, task).isEmpty()) {
+      TaskStatus waiting = StorageGate.waiting(tx, task, holder);
+      if (!waiting.equals(task.status())) {
+        tx.put(task.withStatus(waiting));
+      }
+    }
+    return holder != null;
+  }
+
   private void release(Start start, Transaction tx) {
-    if (starts.remove(start.task, start)) {
+    if (awaitsStorage(start, tx)) {
+      awaitingStorage.add(start);
+    } else if (starts.remove(start.task, start)) {
       Task task = tx.task(start.task);
       if (task != null && task.desiredState() == TaskState.READY && !task.state().isTerminal()) {
         awaitGate(tx, TaskWrites.release(tx, task));
@@ -410,7 +448,8 @@ final class PendingStarts {
   /**
    * Makes a task wait for the earlier tasks of its slot, if {@link FenceGate} has refused to start
    * it. The gate refuses because the tasks of a fenced slot must never run at the same time. The
-   * start is retried when the earlier tasks have terminated.
+   * start is retried when the earlier tasks have terminated. A task that {@link StorageGate} has
+   * refused is registered here too.
    */
   void awaitGate(Transaction tx, Task changed) {
     Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;
@@ -418,7 +457,7 @@ final class PendingStarts {
         && task.desiredState() == TaskState.READY
         && task.status().reason() instanceof Reason.AwaitingPredecessor
         && !starts.containsKey(task.id())
-        && tx.specOf(task).isFenced()) {
+        && (tx.specOf(task).isFenced() || TaskWaits.isWaitingForStorage(task))) {
       await(tx, task, FenceGate.holdersBefore(tx, task));
     }
   }

@@ -13,11 +13,14 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.SingleWriters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -74,6 +77,9 @@ public final class RestartSupervisor implements Reconciler {
         if (tasks.size() > 1 || tasks.get(0).desiredState() == TaskState.READY) {
           recall(tx, service, slot, tasks);
           for (Task task : tasks) {
+            if (TaskWaits.isWaitingForStorage(task)) {
+              starts.awaitGate(tx, task);
+            }
             moves.recall(tx, task);
             takeovers.consider(tx, task);
           }
@@ -129,8 +135,12 @@ public final class RestartSupervisor implements Reconciler {
     if (restarting.follow(changes, tx)) {
       takeovers.retryDelayed(tx);
     }
+    boolean hasSingleWriters = !SingleWriters.services(tx).isEmpty();
     for (Change change : changes) {
       if (change.latest() instanceof Task task) {
+        if (hasSingleWriters && task.state().isAfter(TaskState.READY)) {
+          checkStartedWriter(tx, task.id());
+        }
         taskChanged(task, change.after() == null, tx);
       } else if (change.latest() instanceof Node node) {
         if (change.after() == null || node.status().state() == Node.NodeState.DOWN) {
@@ -138,10 +148,37 @@ public final class RestartSupervisor implements Reconciler {
         }
       } else if (change.before() instanceof Service service && change.after() == null) {
         histories.forget(service.id());
+        SingleWriters.forget(tx, service.id());
       }
     }
     moves.reconcile(changes, tx);
     takeovers.work(tx);
+    starts.retryStorage(tx);
+  }
+
+  /**
+   * Records the storage of a single writer that has started. Also replaces a task that writes to
+   * such storage without an order to run, because a restore has lost that order.
+   */
+  private void checkStartedWriter(Transaction tx, TaskId id) {
+    Task task = tx.task(id);
+    Service service = task == null ? null : tx.service(task.serviceId());
+    if (task == null || service == null || service.isRemoved()) {
+      return;
+    }
+    if (FenceLabels.isSingleWriter(tx.specOf(task))) {
+      SingleWriters.note(tx, task);
+    }
+    if (task.desiredState() == TaskState.READY
+        && task.holdsNode()
+        && StorageGate.isContested(tx, task)) {
+      restart(
+          tx,
+          service,
+          task,
+          new Reason.Stopped("the restored state has not granted it its storage"),
+          "");
+    }
   }
 
   private void taskChanged(Task task, boolean removed, Transaction tx) {

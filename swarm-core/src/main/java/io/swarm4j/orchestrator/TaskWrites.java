@@ -43,6 +43,12 @@ final class TaskWrites {
     } else if (!task.state().isTerminal()) {
       String text = err.isEmpty() ? task.status().err() : err;
       ended = ended.withStatus(task.status().because(cause, text));
+      if (TaskWaits.wasNeverReleased(task) && StorageGate.isContested(tx, task)) {
+        // Without this mark, the task would hold its storage for as long as its node is down.
+        ended =
+            ended.withStatus(
+                task.status().because(cause, err).withMessage(TaskWaits.NEVER_STARTED));
+      }
     }
     return tx.put(ended);
   }
@@ -50,8 +56,8 @@ final class TaskWrites {
   /**
    * Orders a waiting task to start, unless it must keep waiting. A task must wait while its
    * dependencies are not satisfied. If its service forbids overlapping tasks, it must also wait
-   * while an earlier task of the same slot may still be running. The reason for waiting is recorded
-   * in the task's status.
+   * while an earlier task of the same slot may still be running. It also waits for the {@link
+   * StorageGate}. The reason for waiting is recorded in the task's status.
    */
   static Task release(Transaction tx, Task task) {
     List<Task> holders = FenceGate.holdersBefore(tx, task);
@@ -70,6 +76,10 @@ final class TaskWrites {
           task.withStatus(
               task.status().because(Dependencies.reason(unmet), Dependencies.text(unmet))));
     }
+    Task writer = StorageGate.holder(tx, task);
+    if (writer != null) {
+      return tx.put(waitingFor(tx, task, writer));
+    }
     TaskStatus status = task.status();
     Reason held = status.reason();
     return tx.put(
@@ -78,5 +88,10 @@ final class TaskWrites {
                 held != null && held.isHold()
                     ? status.because(Reason.InProgress.of(status.state()), "")
                     : status));
+  }
+
+  /** Returns a new or waiting task as one that waits for another writer of its storage. */
+  static Task waitingFor(Transaction tx, Task task, Task writer) {
+    return task.withDesiredState(TaskState.READY).withStatus(StorageGate.waiting(tx, task, writer));
   }
 }

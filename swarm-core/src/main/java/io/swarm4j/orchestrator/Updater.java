@@ -239,7 +239,8 @@ public final class Updater implements Reconciler {
     UpdatePolicy policy =
         rollback ? service.spec().effectiveRollback() : service.spec().effectiveUpdate();
     String noRoom = policy.order() == UpdateOrder.START_FIRST ? noRoomBeside(tx, service) : "";
-    boolean stopFirst = service.spec().isFenced() || !noRoom.isEmpty();
+    boolean stopFirst =
+        service.spec().isFenced() || StorageGate.hasSingleWriter(tx, service) || !noRoom.isEmpty();
     UpdateOrder order = stopFirst ? UpdateOrder.STOP_FIRST : policy.order();
     if (running != null && status != null && running.isOf(service, rollback)) {
       running.follow(service, policy, order);

@@ -1,6 +1,7 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
@@ -8,6 +9,7 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
@@ -45,6 +47,45 @@ final class FencesStory extends Story {
             + " partitions, pauses, steps of clocks and copies of disks",
         swarm -> swarm.workers(2).image("stubborn", stubborn),
         (plan, chance) -> new FencesStory(plan, chance).write());
+  }
+
+  /** Returns the same scenario with three services that compete for one shared folder. */
+  static Scenario writers() {
+    SimulatedImage stubborn = SimulatedImage.builder().ignoresStop(true).build();
+    return new Scenario(
+        "writers",
+        "two single writers and an undeclared writer compete for one folder during the faults of fences",
+        swarm -> swarm.workers(2).image("stubborn", stubborn),
+        (plan, chance) -> new FencesStory(plan, chance).compete());
+  }
+
+  private void compete() {
+    create(writer("database"));
+    create(writer("standby"));
+    plan.at(
+        at.plusSeconds(10),
+        "create importer",
+        c -> Users.create(c, writer("importer").withLabels(Map.of())));
+    write();
+    for (int i = 1; i <= FAULTS; i++) {
+      scale(at.multipliedBy(i).dividedBy(FAULTS + 1), "database", 1 - i % 2);
+    }
+    // A service that waits for its storage would keep the swarm from settling.
+    scale(at, "importer", 0);
+    scale(at, "standby", 0);
+  }
+
+  private void scale(Duration when, String service, int replicas) {
+    plan.at(
+        when,
+        "scale " + service + " to " + replicas,
+        c -> Users.update(c, service, spec -> spec.withReplicas(replicas)));
+  }
+
+  private static ServiceSpec writer(String name) {
+    return ServiceSpec.of(name, "stubborn")
+        .withMount(Mount.bind("/mnt/share", "/data"))
+        .withLabel(FenceLabels.SINGLE_WRITER, "/data");
   }
 
   private void write() {

@@ -1,8 +1,11 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.agent.TaskContext;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.volume.internal.SharedStorage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,7 +27,10 @@ final class FencingInvariants {
   static final String ONE_HOLDER = "a fenced slot has one task that runs at most";
   static final String RISING_TOKENS = "every start in a fenced slot has a higher token";
 
+  static final String ONE_WRITER = "no task writes to the storage of a running single writer";
+
   private final BiConsumer<String, String> breach;
+  private final List<Holder> writers = new ArrayList<>();
   private final Map<Slot, List<Holder>> holders = new HashMap<>();
   private final Map<Slot, Long> tokens = new HashMap<>();
   private final Set<TaskId> unguarded = new HashSet<>();
@@ -66,10 +72,12 @@ final class FencingInvariants {
    * guarantee.
    */
   void forced(String machine) {
+    writers.removeIf(writer -> writer.machine().equals(machine));
     holders.values().forEach(all -> all.removeIf(holder -> holder.machine().equals(machine)));
   }
 
   void starting(String machine, SimulatedContainer container) {
+    checkWriters(new Holder(machine, container));
     Task task = container.context().task();
     if (!container.context().service().isFenced() || !isAtWork(container)) {
       return;
@@ -95,5 +103,40 @@ final class FencingInvariants {
 
   private boolean isAtWork(SimulatedContainer running) {
     return !unguarded.contains(running.task()) || running.holdsLease();
+  }
+
+  /**
+   * Checks the running tasks regardless of their leases, because a database does not look at its
+   * lease.
+   */
+  private void checkWriters(Holder next) {
+    TaskContext context = next.container().context();
+    if (context.service().task().container().mounts().isEmpty()) {
+      return;
+    }
+    writers.removeIf(writer -> !writer.container().isRunning());
+    for (Holder writer : writers) {
+      TaskContext other = writer.container().context();
+      if ((FenceLabels.isSingleWriter(context.service())
+              || FenceLabels.isSingleWriter(other.service()))
+          && other.task().scope().equals(context.task().scope())
+          && storage(other).conflictsWith(storage(context))) {
+        breach.accept(
+            ONE_WRITER,
+            "task "
+                + context.task().id()
+                + " starts on "
+                + next.machine()
+                + " while "
+                + other.task().id()
+                + " runs on "
+                + writer.machine());
+      }
+    }
+    writers.add(next);
+  }
+
+  private static SharedStorage storage(TaskContext context) {
+    return SharedStorage.of(context.task().serviceId(), context.service(), context.task().slot());
   }
 }

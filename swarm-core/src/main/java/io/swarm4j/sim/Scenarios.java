@@ -68,6 +68,7 @@ public final class Scenarios {
             convergence(),
             ClusterStory.scenario(),
             FencesStory.scenario(),
+            FencesStory.writers(),
             TransactionsStory.scenario(),
             CallsStory.scenario(),
             releases(),

@@ -19,6 +19,7 @@ import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * only on the runtime's loop. A large simulation has very many tasks, so futures are created lazily
  * or shared, at the cost of many nullable fields.
  */
-final class SimulatedContainer implements Container, TaskLease.Holder {
+final class SimulatedContainer implements Container, TaskLease.Guarded {
   private static final int KILLED = 137;
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -61,6 +62,7 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
   private @Nullable Instant killAt;
   private Timer ownEnd = Timer.NONE;
   private Timer forcedEnd = Timer.NONE;
+  private Timer guard = Timer.NONE;
   private @Nullable TaskLease lease;
   private boolean unhealthy;
   private final long memoryBytes;
@@ -104,6 +106,19 @@ final class SimulatedContainer implements Container, TaskLease.Holder {
   @Override
   public void runUnder(TaskLease newLease) {
     lease = newLease;
+    if (FenceLabels.isSingleWriter(context.service())) {
+      newLease.follow(() -> armGuard(newLease));
+      armGuard(newLease);
+    }
+  }
+
+  /**
+   * Simulates the guard of a single writer, which works while the agent is dead or paused. Other
+   * fenced tasks stand for Java code, which has no guard.
+   */
+  private void armGuard(TaskLease current) {
+    guard.cancel();
+    guard = runtime.loop().schedule(current.untilKill(), () -> stop(Duration.ZERO));
   }
 
   /**

@@ -4,7 +4,9 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Internal;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.codec.FeatureLevelException;
 import io.swarm4j.store.codec.RecordCodec;
 import java.util.List;
@@ -41,6 +43,12 @@ public final class FeatureGate {
     int level = tx.cluster().featureLevel();
     if (level == FeatureLevel.LATEST) {
       return object;
+    }
+    for (String label : List.of(FenceLabels.SINGLE_WRITER, FenceLabels.ON_DISCONNECT)) {
+      if (level < FenceLabels.LEVEL && hasLabel(object, label) && !hasLabel(before, label)) {
+        raise(tx, FenceLabels.LEVEL, "the label " + label + " cannot be used yet");
+        return admit(tx, object, null);
+      }
     }
     try {
       return older(object, before, level);
@@ -84,5 +92,9 @@ public final class FeatureGate {
               + "; upgrade them, or start those that are down, and try again");
     }
     tx.put(tx.cluster().withFeatureLevel(level));
+  }
+
+  private static boolean hasLabel(@Nullable StoreObject object, String label) {
+    return object instanceof Service service && service.spec().labels().containsKey(label);
   }
 }

@@ -465,7 +465,7 @@ final class ClusterModel {
   private TaskGroup newGroup(ServiceUsage usage, long version, ServiceSpec spec, State state) {
     Extensions.Choice filters = extensions.choose(spec);
     Object owner = filters.isEmpty() ? null : List.of(usage.id, version);
-    Needs needs = Needs.of(spec.task(), state, owner);
+    Needs needs = Needs.of(spec, state, owner);
     TaskGroup group = new TaskGroup(usage, state.confinedTo(), version, spec, filters, needs, sets);
     List<TaskGroup> others = List.copyOf(usage.groups);
     usage.groups.add(group);

@@ -86,7 +86,19 @@ final class Findings {
       availability(node);
     }
     resources(slot);
-    if (!group.needs.pluginsPresent(node)) {
+    if (group.needs.lacksGuard(node)) {
+      add(
+          Checks.PLUGIN,
+          "guard",
+          () ->
+              new Finding(
+                  Checks.PLUGIN,
+                  "lacks the lease guard that a single writer needs",
+                  30,
+                  Subject.SWARM,
+                  "run the node as root beside its engine, or with the process runtime on Linux, on "
+                      + HOST));
+    } else if (!group.needs.pluginsPresent(node)) {
       add(
           Checks.PLUGIN,
           "",

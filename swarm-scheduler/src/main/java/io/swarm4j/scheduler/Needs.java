@@ -11,7 +11,9 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.Placement.Platform;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.store.State;
 import java.util.List;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param networkDrivers the drivers of the tasks' networks
  * @param volumeDrivers the drivers of the tasks' volumes
  * @param logDriver the log driver, or an empty string if no particular driver is needed
+ * @param guard whether the node must be able to stop a fenced task without its JVM
  * @param owner null unless custom node filters apply. Custom filters can inspect the whole spec, so
  *     their results must not be shared. This key then makes the record unequal to the records of
  *     other services
@@ -40,6 +43,7 @@ record Needs(
     List<String> networkDrivers,
     List<String> volumeDrivers,
     String logDriver,
+    boolean guard,
     @Nullable Object owner) {
 
   private static final String NETWORK = "Network";
@@ -47,7 +51,8 @@ record Needs(
   private static final String LOG = "Log";
   private static final String LATEST = ":latest";
 
-  static Needs of(TaskSpec spec, State state, @Nullable Object owner) {
+  static Needs of(ServiceSpec service, State state, @Nullable Object owner) {
+    TaskSpec spec = service.task();
     TreeSet<String> networks = new TreeSet<>();
     for (NetworkAttachmentSpec attachment : spec.networks()) {
       Network network = find(state, attachment.network());
@@ -72,6 +77,7 @@ record Needs(
         List.copyOf(networks),
         List.copyOf(volumes),
         log.equals("none") ? "" : log,
+        FenceLabels.isSingleWriter(service),
         owner);
   }
 
@@ -117,9 +123,13 @@ record Needs(
 
   /**
    * Checks whether a node has the required network, volume and log plugins. A node that reports no
-   * plugins is assumed to have all of them.
+   * plugins is assumed to have all of them. The guard of a single writer counts as a plugin that
+   * the node must report.
    */
   boolean pluginsPresent(Node node) {
+    if (lacksGuard(node)) {
+      return false;
+    }
     List<Plugin> plugins = node.description().plugins();
     if (plugins.isEmpty()) {
       return true;
@@ -137,6 +147,10 @@ record Needs(
     return logDriver.isEmpty()
         || plugins.stream().noneMatch(plugin -> plugin.type().equals(LOG))
         || has(plugins, LOG, logDriver);
+  }
+
+  boolean lacksGuard(Node node) {
+    return guard && !FenceLabels.hasGuard(node.description());
   }
 
   private static boolean has(List<Plugin> plugins, String type, String name) {
@@ -159,12 +173,13 @@ record Needs(
             && Objects.equals(networkDrivers, that.networkDrivers)
             && Objects.equals(volumeDrivers, that.volumeDrivers)
             && Objects.equals(logDriver, that.logDriver)
+            && guard == that.guard
             && Objects.equals(owner, that.owner));
   }
 
   @Override
   public int hashCode() {
     return Objects.hash(
-        constraints, platforms, image, networkDrivers, volumeDrivers, logDriver, owner);
+        constraints, platforms, image, networkDrivers, volumeDrivers, logDriver, guard, owner);
   }
 }

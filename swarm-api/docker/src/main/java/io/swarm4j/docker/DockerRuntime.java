@@ -40,6 +40,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskSpec.LogDriver;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
@@ -275,7 +276,13 @@ public final class DockerRuntime implements Runtime {
                 collector == null ? "" : collector.trouble())
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining("; "));
-    return description.latest().withStuckRemovals(server.removals().stuck()).withTrouble(trouble);
+    Map<String, String> labels = new TreeMap<>(description.latest().engineLabels());
+    labels.put(FenceLabels.GUARD, Boolean.toString(description.process() > 0));
+    return description
+        .latest()
+        .withEngineLabels(labels)
+        .withStuckRemovals(server.removals().stuck())
+        .withTrouble(trouble);
   }
 
   @Override
@@ -362,6 +369,11 @@ public final class DockerRuntime implements Runtime {
     @Override
     public void networkEvent(Event event) {
       managed.onNetworkEvent(event);
+    }
+
+    @Override
+    public void pluginsChanged() {
+      description.refresh();
     }
 
     @Override

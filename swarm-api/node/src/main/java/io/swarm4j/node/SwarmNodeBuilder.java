@@ -43,6 +43,7 @@ import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.stream.AccessPolicy;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -101,6 +102,7 @@ public final class SwarmNodeBuilder {
   private @Nullable Duration electionTimeout;
   private @Nullable Duration failover;
   private boolean failoverChosen;
+  private @Nullable Path fenceCommand;
   private Time time = new RealTime();
 
   SwarmNodeBuilder(Path directory) {
@@ -476,6 +478,32 @@ public final class SwarmNodeBuilder {
     return this;
   }
 
+  /**
+   * Sets the program that cuts a silent node off from shared storage. The leader runs it before it
+   * replaces a single writer whose lease has expired, and retries until the program exits with 0
+   * within a minute. By default, there is no such program.
+   *
+   * <p>The program's arguments are the node's name, address and id, the service's name and the
+   * task's id. No shell interprets them. Set the program on all managers, because a leader without
+   * one waits if another manager has one. See {@code docs/volumes.md} in the manual.
+   *
+   * @param program the executable file
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the path is not that of an executable file
+   * @since 0.8.0
+   */
+  public SwarmNodeBuilder fenceCommand(Path program) {
+    Check.of("SwarmNode")
+        .that(
+            Files.isRegularFile(program) && Files.isExecutable(program),
+            "fenceCommand",
+            program,
+            "the path of an executable file, without arguments")
+        .orThrow();
+    fenceCommand = program.toAbsolutePath();
+    return this;
+  }
+
   private @Nullable Duration failover() {
     if (failoverChosen) {
       return failover;
@@ -719,7 +747,8 @@ public final class SwarmNodeBuilder {
         admission,
         electionTimeout(),
         time,
-        List.copyOf(reservedPorts));
+        List.copyOf(reservedPorts),
+        fenceCommand);
   }
 
   /**

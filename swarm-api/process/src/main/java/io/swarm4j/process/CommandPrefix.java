@@ -71,6 +71,10 @@ final class CommandPrefix {
         || !ProcFs.commandLine(pid).startsWith(String.join("\0", known) + "\0");
   }
 
+  boolean setsLimitMark() {
+    return !limitMark.words("").isEmpty();
+  }
+
   private synchronized List<String> reset() {
     List<String> known = reset;
     if (known == null) {

@@ -17,16 +17,22 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.internal.LastUsage;
+import io.swarm4j.agent.internal.LeaseGuard;
 import io.swarm4j.agent.internal.ListeningSockets;
+import io.swarm4j.agent.internal.MarkedProcesses;
+import io.swarm4j.agent.internal.MountedShares;
 import io.swarm4j.agent.internal.Relays;
 import io.swarm4j.agent.internal.TaskConnection;
+import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Callbacks;
@@ -67,7 +73,7 @@ import org.slf4j.LoggerFactory;
  * a real container, the task shares the host's file system and network stack, so {@link
  * TaskLauncher} rewrites the paths and addresses in its command.
  */
-final class ProcessContainer extends SteppedContainer {
+final class ProcessContainer extends SteppedContainer implements TaskLease.Guarded {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessContainer.class);
   private static final long LAST_OUTPUT_SECONDS = 2;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -86,6 +92,7 @@ final class ProcessContainer extends SteppedContainer {
   private final TaskFolder folder;
   private final TaskLog log;
   private final String mark;
+  private final LeaseGuard guard;
   private final LastUsage lastUsage = new LastUsage();
   private final Set<Integer> openedPorts = ConcurrentHashMap.newKeySet();
   private volatile ProcessImages.@Nullable Entry image;
@@ -110,6 +117,12 @@ final class ProcessContainer extends SteppedContainer {
     this.folder = folder;
     this.log = log;
     this.mark = mark;
+    this.guard = new LeaseGuard(context.name(), work);
+  }
+
+  @Override
+  public void runUnder(TaskLease lease) {
+    guard.runUnder(lease);
   }
 
   private ContainerSpec spec() {
@@ -164,10 +177,37 @@ final class ProcessContainer extends SteppedContainer {
       return startProcess();
     } finally {
       if (process == null) {
+        guard.dismiss();
+
         // The process did not start. Releases the task's files, so that a replacement task can
         // acquire them.
         extension.close();
       }
+    }
+  }
+
+  /** Checks the storage of a fenced task that is about to start, and starts its guard. */
+  private void fence() {
+    long self = ProcessHandle.current().pid();
+    for (Mount mount : spec().mounts()) {
+      if (FenceLabels.lists(context.service(), FenceLabels.USED, mount)) {
+        Path source = Path.of(String.valueOf(mount.source()));
+        MountedShares.requireData(
+            mount,
+            self,
+            (mount.isLocalData() ? folder.volumes().resolve(source) : source)
+                .toAbsolutePath()
+                .toString());
+      }
+    }
+    boolean required = FenceLabels.isSingleWriter(context.service());
+    if (runtime.canGuard()) {
+      guard.arm(MarkedProcesses.withLimit(LimitMark.of(mark)), self, required);
+    } else {
+      guard.unavailable("its guard needs Linux with prlimit, setsid, grep and sleep", required);
+    }
+    if (guard.hasExpired()) {
+      throw refusal("the lease of the task expired before its start");
     }
   }
 
@@ -181,8 +221,12 @@ final class ProcessContainer extends SteppedContainer {
     launch = plan;
     List<Path> groups = group.map(TaskCgroup::folders).orElse(List.of());
     new TaskRecord(0, "", mark, groups).write(folder.disk());
+    if (guard.hasLease()) {
+      fence();
+    }
     Process started = plan.start();
     process = started;
+    guard.started(started.pid());
     if (!extension.hasOwnNetwork() && context.names() instanceof Relays relays) {
       relays.calls(task(), () -> destinations(plan, started));
     }
@@ -236,6 +280,12 @@ final class ProcessContainer extends SteppedContainer {
     if (group != null) {
       List<Long> members = group.pids();
       runtime.tree().killAll(other -> members.contains(other.pid()));
+    }
+    try {
+      guard.finish();
+    } catch (InterruptedException closing) {
+      Thread.currentThread().interrupt();
+      return; // A process is left, so the fenced task must not count as ended.
     }
     extension.close();
     Objects.requireNonNull(launch).ended();

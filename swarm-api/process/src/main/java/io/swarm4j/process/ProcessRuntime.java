@@ -9,6 +9,7 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.LeaseGuard;
 import io.swarm4j.agent.internal.OperatingSystems;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
@@ -18,6 +19,7 @@ import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.process.internal.ProcessExtension;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.store.internal.LocalFiles;
@@ -109,7 +111,11 @@ public final class ProcessRuntime implements Runtime {
             .orElseGet(() -> HostFacts.describe("swarm4j-process"))
             .withImages(new NodeDescription.Images(images.names(), false))
             .withEngineLabels(
-                Map.of(LIMITS_LABEL, cgroups.version().name().toLowerCase(Locale.ROOT)));
+                Map.of(
+                    LIMITS_LABEL,
+                    cgroups.version().name().toLowerCase(Locale.ROOT),
+                    FenceLabels.GUARD,
+                    Boolean.toString(canGuard())));
     this.loop = time.newLoop("swarm-process-runtime");
     this.work = new BlockingWork(time, "swarm-process-work", loop);
     this.meter = new ProcessMeter(work);
@@ -216,6 +222,10 @@ public final class ProcessRuntime implements Runtime {
 
   TaskExtension extend(TaskContext task, TaskFolder folder) throws IOException {
     return extension == null ? TaskExtension.NONE : extension.extend(task, folder.disk());
+  }
+
+  boolean canGuard() {
+    return freshStart.setsLimitMark() && LeaseGuard.supportsProcesses();
   }
 
   ProcessImages images() {

@@ -220,6 +220,13 @@ public class NodeCommand implements Callable<Integer> {
               + " to 10m, such as 5s (default: Docker's heartbeat timing).")
   private @Nullable Duration failover;
 
+  @Option(
+      names = "--fence-command",
+      paramLabel = "FILE",
+      description =
+          "The program that cuts a silent node off from shared storage before a single writer moves. Use the same program on all managers (default: none).")
+  private @Nullable Path fenceCommand;
+
   @Mixin private ApiOptions remote = new ApiOptions();
 
   @Mixin private MonitorOptions monitor = new MonitorOptions();
@@ -447,6 +454,9 @@ public class NodeCommand implements Callable<Integer> {
     // Sets the failover time even if it is null, which selects Docker's timeouts. Without this
     // call, the builder would use a different default when --members is given.
     builder.failover(failover);
+    if (fenceCommand != null) {
+      builder.fenceCommand(fenceCommand);
+    }
     Consumer<SwarmNodeBuilder> members = members();
     if (members != null) {
       members.accept(builder);

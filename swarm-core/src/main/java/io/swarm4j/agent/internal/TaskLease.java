@@ -15,6 +15,8 @@ import java.time.Duration;
 public final class TaskLease {
   private final Loop clock;
   private MonotonicTime deadline;
+  private volatile Duration grace = Duration.ZERO;
+  private volatile Runnable follower = () -> {};
 
   /**
    * Implemented by containers whose task code can check whether the task's lease, its time-limited
@@ -27,6 +29,9 @@ public final class TaskLease {
      */
     void runUnder(TaskLease lease);
   }
+
+  /** Implemented by containers that can be stopped at the end of a lease without the agent. */
+  public interface Guarded extends Holder {}
 
   public TaskLease(Loop clock, MonotonicTime deadline) {
     this.clock = clock;
@@ -53,5 +58,29 @@ public final class TaskLease {
     boolean earlier = newDeadline.isBefore(deadline);
     deadline = newDeadline;
     return earlier;
+  }
+
+  /**
+   * Returns the time until the task must be killed, which is the rest of the lease plus the grace
+   * period.
+   */
+  public Duration untilKill() {
+    return remaining().plus(grace);
+  }
+
+  /** Sets the listener that {@link #publish} calls. The listener must not block. */
+  public void follow(Runnable listener) {
+    follower = listener;
+  }
+
+  /**
+   * Sets the grace period that follows the lease, and notifies the listener, unless the lease has
+   * expired.
+   */
+  public void publish(Duration newGrace) {
+    if (isHeld()) {
+      grace = newGrace;
+      follower.run();
+    }
   }
 }

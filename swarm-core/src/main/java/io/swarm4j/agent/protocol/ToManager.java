@@ -104,7 +104,8 @@ public sealed interface ToManager {
    * @param node the id of the reporting node
    * @param why the reason, such as a container engine that does not respond
    * @param ended the final statuses of the tasks that the node has stopped because it is shutting
-   *     down
+   *     down. During an outage of its runtime, the node lists its fenced tasks instead. A task that
+   *     may still run has the state {@code NEW} there, which no manager stores
    * @param usage the final resource usage of those tasks
    */
   record Unfit(NodeId node, String why, List<TaskReport> ended, List<Sample> usage)

@@ -2,8 +2,10 @@ package io.swarm4j.volume.internal;
 
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.internal.FenceLabels;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Detects service specs that let two tasks of one slot write to the same local volume at the same
@@ -18,9 +20,34 @@ public final class ConcurrentVolumeWriters {
 
   /**
    * Returns a warning if a start-first update or rollback would let two tasks write to the same
-   * local volume, and otherwise an empty string. The text does not include the name of the service.
+   * local volume, or if one unfenced replica writes to a network file system, and otherwise an
+   * empty string. The text does not include the name of the service.
    */
   public static String warning(ServiceSpec spec) {
+    return Stream.of(ofStartFirst(spec), ofSharedVolume(spec))
+        .filter(text -> !text.isEmpty())
+        .collect(Collectors.joining("; "));
+  }
+
+  private static String ofSharedVolume(ServiceSpec spec) {
+    if (!spec.mode().equals(ServiceSpec.DEFAULT_MODE) || spec.isFenced()) {
+      return "";
+    }
+    return spec.task().container().mounts().stream()
+        .filter(mount -> SharedStorage.isWritable(mount) && SharedStorage.isNetworkVolume(mount))
+        .map(
+            mount ->
+                "the task of an unreachable node may keep writing to the shared volume "
+                    + mount.source()
+                    + " beside its replacement, which can destroy a database; set the label "
+                    + FenceLabels.SINGLE_WRITER
+                    + "="
+                    + mount.target())
+        .findFirst()
+        .orElse("");
+  }
+
+  private static String ofStartFirst(ServiceSpec spec) {
     boolean update = spec.effectiveUpdate().order() == UpdatePolicy.UpdateOrder.START_FIRST;
     boolean rollback = spec.effectiveRollback().order() == UpdatePolicy.UpdateOrder.START_FIRST;
     if (!(update || rollback) || spec.isFenced() || spec.mode().isJob()) {

@@ -269,8 +269,28 @@ public final class VolumeClaims {
       return;
     }
     for (VolumeName name : VolumeName.of(task.serviceId(), tx.specOf(task), task.slot())) {
-      if (name.outlivesTask()) {
+      if (!name.hasHome(VolumeHomes.isRequired(tx, task))) {
+        forgetHome(tx, name);
+      } else if (name.outlivesTask()) {
         record(tx, task, node, name, occasion);
+      }
+    }
+  }
+
+  /**
+   * Removes the claim that a slot has from the time before its volume was known to be shared. A
+   * volume without a device keeps its claim, so that the slot returns to its data if the label was
+   * a mistake.
+   */
+  private static void forgetHome(Transaction tx, VolumeName name) {
+    Volume own = own(tx, name);
+    if (own != null && name.hasDevice()) {
+      List<Claim> others = new ArrayList<>(own.claims());
+      others.remove(claim(own, name));
+      if (others.isEmpty()) {
+        tx.delete(own.id());
+      } else {
+        tx.put(own.withClaims(others));
       }
     }
   }
@@ -303,7 +323,7 @@ public final class VolumeClaims {
         && slot.number() >= MAX_JOB_SLOTS_WITH_CLAIMS) {
       return;
     }
-    Volume left = away && occasion == Occasion.STARTED ? data : null;
+    Volume left = away && occasion == Occasion.STARTED && name.hasHome(false) ? data : null;
     List<Claim> claims = new ArrayList<>(here.claims());
     claims.add(
         new Claim(

@@ -11,6 +11,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
@@ -103,6 +104,9 @@ public final class VolumeHomes {
     }
     Volume shared = null;
     for (VolumeName name : VolumeName.of(service, spec, slot)) {
+      if (!name.hasHome(required)) {
+        continue;
+      }
       Volume own = VolumeClaims.own(state, name);
       if (own != null && counts(state, own, required)) {
         return own.home();
@@ -165,6 +169,7 @@ public final class VolumeHomes {
     }
     List<String> names =
         VolumeName.of(task.serviceId(), state.specOf(task), task.slot()).stream()
+            .filter(name -> name.hasHome(true))
             .map(VolumeName::source)
             .toList();
     return UnrecordedVolumes.holder(Confinement.whole(state), task.scope(), names);
@@ -233,14 +238,26 @@ public final class VolumeHomes {
    */
   public static String awayFromData(State state, Task task) {
     List<String> left = new ArrayList<>();
+    String doubt = "";
     for (VolumeName name : VolumeName.of(task.serviceId(), state.specOf(task), task.slot())) {
       Volume own = VolumeClaims.own(state, name);
       Volume.Claim claim = own == null ? null : VolumeClaims.claim(own, name);
-      if (claim != null && task.id().equals(claim.movedBy())) {
+      if (claim == null || !task.id().equals(claim.movedBy()) || !name.hasHome(false)) {
+        continue;
+      }
+      if (name.hasDevice()) {
+        doubt =
+            "it has moved from node "
+                + claim.formerHome()
+                + ", and has its data only if both nodes share the device of volume "
+                + claim.source()
+                + "; if they do, set the label "
+                + FenceLabels.SINGLE_WRITER;
+      } else {
         left.add(leftBehind(claim));
       }
     }
-    return left.isEmpty() ? "" : "it started without its data: " + String.join(", ", left);
+    return left.isEmpty() ? doubt : "it started without its data: " + String.join(", ", left);
   }
 
   /**

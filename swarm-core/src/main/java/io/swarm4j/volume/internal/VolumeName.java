@@ -10,6 +10,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.Template;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,30 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
    */
   boolean outlivesTask() {
     return !source().contains("{{.Task.");
+  }
+
+  /**
+   * Checks whether the volume ties its slot to a node. A volume on a network file system does so
+   * only if the service requires its home, which keeps an unfenced service from getting a second
+   * writer.
+   */
+  boolean hasHome(boolean required) {
+    return mounts()
+        .noneMatch(
+            mount ->
+                SharedStorage.isDeclared(spec, mount)
+                    || (!required && SharedStorage.isNetworkVolume(mount)));
+  }
+
+  /** Checks whether the volume's options point to a device, a folder or a share. */
+  boolean hasDevice() {
+    return mounts()
+        .anyMatch(mount -> mount.driverOptions().getOrDefault("device", "").contains("/"));
+  }
+
+  private Stream<Mount> mounts() {
+    return spec.task().container().mounts().stream()
+        .filter(mount -> written.equals(mount.source()));
   }
 
   /** Returns the volume name with its placeholders expanded for the given task and node. */

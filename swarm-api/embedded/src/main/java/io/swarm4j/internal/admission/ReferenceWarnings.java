@@ -9,6 +9,8 @@ import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.store.Confinement;
@@ -79,6 +81,16 @@ public final class ReferenceWarnings {
     if (!writers.isEmpty()) {
       warnings.add(spec.name() + ": " + writers);
     }
+    if (spec.isFenced()
+        && !FenceLabels.isSingleWriter(spec)
+        && !WorkerLabels.isWorker(spec)
+        && hasUnguardedNode(state)) {
+      warnings.add(
+          spec.name()
+              + ": some nodes cannot stop a fenced task while their JVM or their engine fails; add the constraint engine.labels."
+              + FenceLabels.GUARD
+              + "==true, or check the fencing token");
+    }
     for (Mount mount : spec.task().container().mounts()) {
       if (!ABSOLUTE.matcher(mount.target()).lookingAt()) {
         warnings.add(
@@ -119,6 +131,11 @@ public final class ReferenceWarnings {
     return !label.getKey().equals("swarm4j.lb.drain")
         && !ServiceBalancing.orDefault(Map.of(label.getKey(), label.getValue()))
             .equals(ServiceBalancing.DEFAULT);
+  }
+
+  private static boolean hasUnguardedNode(State state) {
+    return Confinement.whole(state).nodes().stream()
+        .anyMatch(node -> "false".equals(node.description().engineLabels().get(FenceLabels.GUARD)));
   }
 
   private static boolean usesKernelDataPlane(State state) {

@@ -202,6 +202,7 @@ public final class SpecValidator {
         "labels." + NetworkLookup.ROUTER_LABEL,
         routes,
         "true or false");
+    FenceCheck.check(check, spec);
     dependencies(spec, check);
     ReleaseCheck.check(check, spec, before, this::specNamed, together.isEmpty());
     size(spec, before, check);
@@ -243,7 +244,7 @@ public final class SpecValidator {
     }
   }
 
-  private static int wanted(ServiceSpec spec) {
+  static int wanted(ServiceSpec spec) {
     if (spec.mode() instanceof ServiceMode.Replicated replicated) {
       return replicated.replicas();
     }

@@ -27,6 +27,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.StorageFence;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
 import java.util.Comparator;
@@ -252,6 +253,12 @@ public record NodesApi(Host host) implements Nodes {
               if (force) {
                 Orphans.orphanAll(
                     tx, present.id(), "Task belonged to a node that has been deleted");
+              } else if (tx.tasksOn(present.id()).stream()
+                  .anyMatch(task -> StorageFence.isRequired(tx, task))) {
+                throw new ConflictException(
+                    "node "
+                        + node
+                        + " may still run a single writer, and has not been fenced yet; wait for the fence command, or switch the machine off and use force");
               }
               tx.delete(present.id());
               return present.id();

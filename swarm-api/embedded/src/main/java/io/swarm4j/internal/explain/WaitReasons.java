@@ -49,6 +49,11 @@ public final class WaitReasons {
       return "the tasks before it ended early " + loop.failures() + " times in a row";
     } else if (reason instanceof Reason.AwaitingPredecessor waiting) {
       Task before = view.task(waiting.predecessor());
+      if (before != null && before.status().err().startsWith(TaskWaits.FENCE)) {
+        return before.status().err();
+      } else if (TaskWaits.isWaitingForStorage(task)) {
+        return task.status().err();
+      }
       if (before != null
           && before.status().isStopping()
           && !before.serviceId().equals(task.serviceId())) {

@@ -71,6 +71,7 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
 import io.swarm4j.write.internal.ReadBarrier;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -174,11 +175,15 @@ public final class ManagerPart implements AutoCloseable {
     try {
       network = resources.own(newNetwork(dataPlane));
       List<Reconciler> first =
-          List.of(
-              new ManagerRoster(this::observe),
-              new RoleChanges(group::remove),
-              new FailoverSettings(),
-              new RootChange(this::askToRenew));
+          new ArrayList<>(
+              List.of(
+                  new ManagerRoster(this::observe),
+                  new RoleChanges(group::remove),
+                  new FailoverSettings(),
+                  new RootChange(this::askToRenew)));
+      if (settings.fenceCommand() != null) {
+        first.add(new FenceCommand(settings.fenceCommand(), FenceCommand.TIMEOUT, settings.time()));
+      }
       assembly =
           resources.own(
               Components.manager(

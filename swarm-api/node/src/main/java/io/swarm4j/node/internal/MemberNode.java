@@ -25,6 +25,7 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.BrokenNotice;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.UserSpacePlane;
@@ -309,6 +310,9 @@ public final class MemberNode implements AutoCloseable {
   private NodeDescription describe(NodeDescription said) {
     Map<String, String> labels = new TreeMap<>(said.engineLabels());
     labels.putAll(settings.engineLabels());
+    if (settings.fenceCommand() != null) {
+      labels.put(FenceLabels.COMMAND, "true");
+    }
     labels.putAll(incarnations.labels());
     NodeDescription all =
         said.withHostname(settings.hostname())

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 public final class EngineDescription {
   private final EngineConnection engine;
   private volatile NodeDescription latest;
+  private volatile long process;
   private volatile Identity identity = new Identity("", "");
   private volatile EngineSettings settings = EngineSettings.DEFAULT;
   private volatile List<Path> imageFolders = List.of();
@@ -45,6 +46,13 @@ public final class EngineDescription {
 
   public NodeDescription latest() {
     return latest;
+  }
+
+  /**
+   * Returns the id of the engine's process, or 0 if this JVM cannot guard the engine's containers.
+   */
+  public long process() {
+    return process;
   }
 
   public Identity identity() {
@@ -86,6 +94,7 @@ public final class EngineDescription {
     settings = EngineSettings.of(info, engine.address());
     imageFolders =
         Transports.isLocal(engine.address()) ? ImageFolders.of(info, Path.of("/")) : List.of();
+    process = Transports.isLocal(engine.address()) ? EngineProcess.find(identity.root()) : 0;
     return new NodeDescription(
             info.path("Name").asText(""),
             new Platform(
@@ -138,6 +147,27 @@ public final class EngineDescription {
       plugins.add(new Plugin("Log", "json-file"));
       plugins.add(new Plugin("Network", "host"));
       plugins.add(new Plugin("Network", "overlay"));
+    } else {
+      managedVolumePlugins().stream()
+          .filter(plugin -> !plugins.contains(plugin))
+          .forEach(plugins::add);
+    }
+    return plugins;
+  }
+
+  /** Returns the enabled volume plugins of {@code docker plugin ls}, which {@code /info} omits. */
+  private List<Plugin> managedVolumePlugins() {
+    List<Plugin> plugins = new ArrayList<>();
+    EngineConnection.Answer answer = engine.get("/plugins", Map.of());
+    if (answer.status() == 200) {
+      for (JsonNode plugin : answer.json()) {
+        for (JsonNode type : plugin.at("/Config/Interface/Types")) {
+          if (plugin.path("Enabled").asBoolean()
+              && type.asText().startsWith("docker.volumedriver/")) {
+            plugins.add(new Plugin("Volume", plugin.path("Name").asText()));
+          }
+        }
+      }
     }
     return plugins;
   }

@@ -65,6 +65,9 @@ public final class EngineWatch implements AutoCloseable {
      */
     default void networkEvent(Event event) {}
 
+    /** Called on a worker thread when a plugin has been enabled or disabled. */
+    default void pluginsChanged() {}
+
     /**
      * Called when the engine answers on a new connection or after an outage, before waiting calls
      * resume. The engine may have been upgraded or reconfigured in the meantime.
@@ -155,8 +158,13 @@ public final class EngineWatch implements AutoCloseable {
     engine
         .streams()
         .eventsCmd()
-        .withEventTypeFilter(EventType.CONTAINER, EventType.NETWORK)
+        .withEventTypeFilter(
+            engine.isPodman()
+                ? new String[] {"container", "network"}
+                : new String[] {"container", "network", "plugin"})
         .withEventFilter(
+            "enable",
+            "disable",
             "start",
             "kill",
             "die",
@@ -210,6 +218,8 @@ public final class EngineWatch implements AutoCloseable {
       try {
         if (event.getType() == EventType.NETWORK) {
           listener.networkEvent(event);
+        } else if (event.getType() == EventType.PLUGIN) {
+          work.execute(listener::pluginsChanged);
         } else if (!"create".equals(event.getAction())) {
           listener.event(event);
         }

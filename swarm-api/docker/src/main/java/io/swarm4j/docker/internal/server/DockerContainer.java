@@ -15,7 +15,9 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.LastingContainer;
+import io.swarm4j.agent.internal.LeaseGuard;
 import io.swarm4j.agent.internal.TaskConnection;
+import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineWatch;
 import io.swarm4j.docker.internal.container.ContainerLabels;
@@ -36,6 +38,8 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.time.internal.Times;
 import java.net.InetAddress;
@@ -66,7 +70,7 @@ import org.slf4j.LoggerFactory;
  * and it is inspected again after every outage. Calls to the engine are retried during an outage,
  * so each step must tolerate that an unanswered call has already taken effect.
  */
-final class DockerContainer extends EngineTask implements LastingContainer {
+final class DockerContainer extends EngineTask implements LastingContainer, TaskLease.Guarded {
   private static final Logger LOG = LoggerFactory.getLogger(DockerContainer.class);
   private static final int MAX_RECREATIONS = 2;
   private static final long WRITER_POLL_MILLIS = 500;
@@ -82,6 +86,7 @@ final class DockerContainer extends EngineTask implements LastingContainer {
   private final ManagedContainers registry;
   private final ContainerLifecycle lifecycle;
   private final ContainerGuard guard;
+  private final ContainerFence fence;
   private final @Nullable TaskContext context;
   private final AtomicInteger pendingInspections = new AtomicInteger();
   private final EngineHealth health = new EngineHealth();
@@ -146,6 +151,11 @@ final class DockerContainer extends EngineTask implements LastingContainer {
     this.context = context;
     this.lifecycle = new ContainerLifecycle(Progress.PULLING);
     this.guard = new ContainerGuard(task(), server, lifecycle);
+    this.fence =
+        new ContainerFence(
+            tools,
+            new LeaseGuard(name, tools.work()),
+            FenceLabels.isSingleWriter(context.service()));
     exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
   }
 
@@ -158,6 +168,7 @@ final class DockerContainer extends EngineTask implements LastingContainer {
     this.context = null;
     this.lifecycle = new ContainerLifecycle(Progress.STARTED);
     this.guard = new ContainerGuard(task, server, lifecycle);
+    this.fence = new ContainerFence(tools, new LeaseGuard(name, tools.work()), false);
     guard.adopted(found);
     this.id = found.getId();
     openLog();
@@ -193,14 +204,54 @@ final class DockerContainer extends EngineTask implements LastingContainer {
     progress = listener;
   }
 
+  @Override
+  public void runUnder(TaskLease lease) {
+    LeaseGuard leaseGuard = fence.guard();
+    boolean adopted = context == null && !leaseGuard.hasLease();
+    leaseGuard.runUnder(lease);
+    leaseGuard.killed().thenRun(this::killedByGuard);
+    if (adopted) {
+      start()
+          .thenAcceptAsync(
+              status -> {
+                fence.arm(status.id());
+                fence.started(status.id(), status.pid());
+                exit().thenRun(leaseGuard::dismiss);
+              },
+              tools.work());
+    } else {
+      exit().thenRun(leaseGuard::dismiss);
+    }
+  }
+
+  /** Ends the task without the engine, because the kernel shows that its processes are gone. */
+  private void killedByGuard() {
+    if (lifecycle.exit()) {
+      server.cleanup().ended(task());
+      hasEnded(new Exit(KILLED, false, "the lease of its node has expired"));
+    }
+  }
+
   // --- Lifecycle steps ---
 
   @Override
   protected void prepareNow() throws InterruptedException {
     TaskContext task = requireContext();
+    obtainImage(task);
+    // The engine mounts a container's volumes when it creates the container. Storage with a single
+    // writer may still be mounted on another node, so such a container is created at its start.
+    if (!fence.required() && !TaskWaits.isWaitingForStorage(task.task())) {
+      create(task);
+    }
+  }
+
+  private void obtainImage(TaskContext task) throws InterruptedException {
     image = server.retrying().get(() -> ensureImage(task), () -> !lifecycle.isAbandoned());
     pull = null;
     awaitFormerWriters(task);
+  }
+
+  private void create(TaskContext task) throws InterruptedException {
     if (lifecycle.isAbandoned()) {
       // Skips creating the container, because the task has been stopped and no caller is waiting
       // for it.
@@ -209,7 +260,14 @@ final class DockerContainer extends EngineTask implements LastingContainer {
     lifecycle.creating();
     try {
       String made =
-          server.retrying().get(() -> server.owned().create(task), () -> !lifecycle.isAbandoned());
+          server
+              .retrying()
+              .get(
+                  () -> {
+                    fence.requireStorage(task);
+                    return server.owned().create(task);
+                  },
+                  () -> !lifecycle.isAbandoned() && !fence.guard().hasExpired());
       id = made;
       registry.created(made, this);
     } catch (RuntimeException failure) {
@@ -269,6 +327,20 @@ final class DockerContainer extends EngineTask implements LastingContainer {
 
   @Override
   protected ContainerStatus startNow() throws InterruptedException {
+    if (id == null) {
+      create(requireContext());
+    }
+    try {
+      return startContainer();
+    } catch (RuntimeException failure) {
+      // The failure ends the task, so a fenced container must be gone before it is reported.
+      fence.guard().finish();
+      throw failure;
+    }
+  }
+
+  private ContainerStatus startContainer() throws InterruptedException {
+    fence.arm(containerId());
     InspectContainerResponse found;
     try {
       RuntimeException refusal = server.retrying().get(this::startOnce).orElse(null);
@@ -292,6 +364,12 @@ final class DockerContainer extends EngineTask implements LastingContainer {
     guard.started(found);
     Integer pid = found.getState().getPid();
     if (pid != null && pid > 0) {
+      try {
+        fence.started(containerId(), pid);
+      } catch (TaskFailure unguarded) {
+        server.retrying().get(() -> tools.onEngine().remove(containerId()));
+        throw unguarded;
+      }
       TaskContext task = requireContext();
       if (NetworkLookup.ofNode(task.task(), task.service())
           // Skips a predefined network such as "host", which belongs to the node and must never be
@@ -324,7 +402,9 @@ final class DockerContainer extends EngineTask implements LastingContainer {
         name,
         EngineFailures.text(refusal));
     registry.forget(containerId());
-    prepareNow(); // Also removes any leftover container of that name.
+    obtainImage(requireContext());
+    create(requireContext()); // Also removes any leftover container of that name.
+    fence.arm(containerId());
   }
 
   /**
@@ -337,6 +417,11 @@ final class DockerContainer extends EngineTask implements LastingContainer {
     if (lifecycle.progress() == Progress.STARTING
         && !isCreatedOnly(tools.onEngine().inspect(containerId()))) {
       return Optional.empty();
+    }
+    if (fence.guard().hasExpired()) {
+      // The removal keeps an unanswered call from starting the container later.
+      tools.onEngine().remove(containerId());
+      throw EngineFailures.startFailed("the lease of the task expired before its start");
     }
     lifecycle.starting();
     try {

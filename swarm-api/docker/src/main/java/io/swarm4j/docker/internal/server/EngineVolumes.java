@@ -14,9 +14,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Deletes volumes from a container engine. The methods block. */
 public final class EngineVolumes {
+  private static final Logger LOG = LoggerFactory.getLogger(EngineVolumes.class);
+
   /**
    * Matches the name that {@link ContainerMounts} gives to a tenant's volume, {@code <scope>_<scope
    * id>_<name>}. Volumes are identified by name instead of by label, because a volume that an
@@ -84,9 +88,22 @@ public final class EngineVolumes {
 
   /**
    * Deletes a volume after removing this node's stopped containers that use it. Those containers
-   * are normally kept for their logs, and would prevent the deletion.
+   * are normally kept for their logs, and would prevent the deletion. The volume of a plugin is
+   * kept. The driver {@code local} never deletes the data of a share or a device.
    */
   private static void delete(EngineConnection engine, OwnedContainers owned, String volume) {
+    try {
+      String driver = engine.calls().inspectVolumeCmd(volume).exec().getDriver();
+      if (!"local".equals(driver)) {
+        LOG.warn(
+            "volume={} is kept, because its driver {} may share the data with other nodes; to delete it, run docker volume rm on the engine",
+            volume,
+            driver);
+        return;
+      }
+    } catch (NotFoundException gone) {
+      return;
+    }
     List<Container> ended =
         engine
             .calls()

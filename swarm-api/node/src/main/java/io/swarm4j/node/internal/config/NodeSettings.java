@@ -28,7 +28,8 @@ public record NodeSettings(
     List<Admission> admission,
     Duration electionTimeout,
     Time time,
-    List<Integer> reservedPorts) {
+    List<Integer> reservedPorts,
+    @Nullable Path fenceCommand) {
 
   public NodeSettings {
     engineLabels = Map.copyOf(engineLabels);
@@ -62,6 +63,7 @@ public record NodeSettings(
         admission,
         electionTimeout,
         time,
-        reservedPorts);
+        reservedPorts,
+        fenceCommand);
   }
 }

@@ -1,0 +1,265 @@
+package io.swarm4j.agent.internal;
+
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.model.Reason;
+import io.swarm4j.time.internal.Times;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ensures that the processes of a fenced task are killed when its lease and its grace period have
+ * passed, even if this JVM or the container engine fails.
+ *
+ * <p>An instance passes each renewal to a {@link GuardProcess}. One worker thread replaces that
+ * process if it fails, and also kills the task at the deadline, so either side is enough. When the
+ * worker is interrupted, the process keeps its last deadline. This class is thread-safe.
+ */
+public final class LeaseGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseGuard.class);
+  private static final long POLL_MILLIS = 200;
+
+  private final String name;
+  private final Executor work;
+  private final CompletableFuture<Void> killed = new CompletableFuture<>();
+  private volatile @Nullable TaskLease lease;
+  private volatile @Nullable Watch watch;
+
+  /**
+   * Creates a guard that does nothing until it has a lease and has been armed.
+   *
+   * @param name the task's name in messages
+   */
+  public LeaseGuard(String name, Executor work) {
+    this.name = name;
+    this.work = work;
+  }
+
+  /** Checks whether this machine can guard the child processes of this JVM. */
+  public static boolean supportsProcesses() {
+    return GuardProcess.isSupported();
+  }
+
+  /** Checks whether this JVM can start a guard outside its own control group. */
+  public static boolean supportsContainers() {
+    List<Path> groups = GuardProcess.rootGroups();
+    return GuardProcess.isSupported()
+        && !groups.isEmpty()
+        && groups.stream().allMatch(Files::isWritable);
+  }
+
+  /** Sets or replaces the task's lease. */
+  public void runUnder(TaskLease newLease) {
+    lease = newLease;
+    newLease.follow(this::renew);
+    renew();
+  }
+
+  private void renew() {
+    Optional.ofNullable(watch).ifPresent(Watch::renew);
+  }
+
+  public boolean hasLease() {
+    return lease != null;
+  }
+
+  /** Checks whether the task has a lease that has expired, so that it must not start. */
+  public boolean hasExpired() {
+    TaskLease present = lease;
+    return present != null && !present.isHeld();
+  }
+
+  /**
+   * Returns a stage that completes when the deadline has passed and the started task has no process
+   * left.
+   */
+  public CompletionStage<Void> killed() {
+    return killed;
+  }
+
+  /**
+   * Starts to guard a task that has a lease. Call this blocking method before the task starts.
+   *
+   * @param starter the id of the process that starts the task, which is this JVM or an engine
+   * @param required whether the task must not run without a guard
+   * @throws TaskFailure if a required guard cannot be started
+   */
+  public void arm(MarkedProcesses task, long starter, boolean required) {
+    Watch fresh = new Watch(task, starter, required);
+    Watch former = watch;
+    watch = fresh;
+    if (former != null) {
+      former.dismiss();
+    }
+    try {
+      fresh.renew();
+      fresh.startProcess();
+      work.execute(fresh::supervise);
+    } catch (IOException failure) {
+      unavailable("its guard could not be started (" + failure.getMessage() + ")", required);
+    }
+  }
+
+  /**
+   * Fails a task that requires a guard, and logs a warning for any other task.
+   *
+   * @throws TaskFailure if the guard is required
+   */
+  public void unavailable(String why, boolean required) {
+    if (required) {
+      String text = "the single writer cannot run on this node, because " + why;
+      throw new TaskFailure(new Reason.StartFailed(text), text);
+    }
+    dismiss();
+    LOG.warn(
+        "task={} is fenced, but keeps running if this JVM or its engine fails, because {}",
+        name,
+        why);
+  }
+
+  /** Records that the task has started, with the given id of its main process. */
+  public void started(long pid) {
+    Optional.ofNullable(watch).ifPresent(present -> present.started(pid));
+  }
+
+  /** Kills the processes of a guarded task, blocks until none is left, and ends the guard. */
+  public void finish() throws InterruptedException {
+    Watch present = watch;
+    while (present != null && present.kill()) {
+      Times.sleep(POLL_MILLIS);
+    }
+    dismiss();
+  }
+
+  /** Ends the guard without killing the task. */
+  public void dismiss() {
+    Optional.ofNullable(watch).ifPresent(Watch::dismiss);
+  }
+
+  /** The supervision of one set of processes. Its lock is never held while a process starts. */
+  private final class Watch {
+    private final MarkedProcesses task;
+    private final long starter;
+    private final boolean required;
+    private volatile @Nullable GuardProcess process;
+    private volatile @Nullable ProcessHandle main;
+    private volatile long mainPid;
+    private volatile long deadline = -1;
+    private volatile boolean dismissed;
+
+    Watch(MarkedProcesses task, long starter, boolean required) {
+      this.task = task;
+      this.starter = starter;
+      this.required = required;
+    }
+
+    void started(long pid) {
+      main = ProcessHandle.of(pid).filter(found -> task.includes(pid)).orElse(null);
+      mainPid = pid;
+      renew();
+    }
+
+    synchronized void renew() {
+      try {
+        // The clock is read first, so that a pause between the two readings shortens the deadline.
+        long now = GuardProcess.now();
+        if (deadline < 0 || now < deadline) {
+          // The two ticks make up for rounding, so that the task never dies while it holds its
+          // lease.
+          deadline =
+              Math.max(0, now + 2 + Objects.requireNonNull(lease).untilKill().toMillis() / 10);
+        }
+        if (process != null) {
+          process.renew(deadline, mainPid);
+        }
+      } catch (IOException failure) {
+        LOG.warn("the guard of task={} keeps its former deadline", name, failure);
+      }
+    }
+
+    void startProcess() throws IOException {
+      GuardProcess fresh = GuardProcess.start(task, starter, deadline, mainPid);
+      replace(fresh);
+      renew();
+      fresh.dismissOthers(task);
+      if (dismissed) {
+        dismiss();
+      }
+    }
+
+    private synchronized void replace(@Nullable GuardProcess next) {
+      try {
+        if (process != null) {
+          process.detach();
+        }
+      } catch (IOException failure) {
+        LOG.debug("the file of the guard of task={} could not be closed", name, failure);
+      }
+      process = next;
+    }
+
+    void supervise() {
+      try {
+        while (!dismissed) {
+          check();
+          Times.sleep(POLL_MILLIS);
+        }
+      } catch (InterruptedException closing) {
+        replace(null);
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    private void check() {
+      try {
+        GuardProcess present = process;
+        if (GuardProcess.now() >= deadline) {
+          boolean hasStarted = mainPid > 0;
+          if (!kill() && hasStarted && !dismissed) {
+            LOG.warn("task={} was killed by its guard, because its lease has ended", name);
+            dismiss();
+            killed.complete(null);
+          }
+        } else if (present != null && !present.works() && !dismissed) {
+          LOG.warn("the guard of task={} has failed, and is replaced", name);
+          startProcess();
+        }
+      } catch (IOException failure) {
+        LOG.warn("task={} has no guard: {}", name, failure.getMessage());
+        if (required) {
+          kill();
+        }
+      }
+    }
+
+    /**
+     * Returns whether a process was left. An exiting process can lose its mark before it has closed
+     * its files.
+     */
+    boolean kill() {
+      ProcessHandle known = main;
+      return task.kill() || (known != null && MarkedProcesses.isAlive(known));
+    }
+
+    void dismiss() {
+      dismissed = true;
+      GuardProcess present;
+      synchronized (this) {
+        present = process;
+        replace(null);
+      }
+      if (present != null) {
+        present.dismiss();
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.swarm4j.agent.internal;
+
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.internal.FenceLabels;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Keeps a single writer from starting on the empty mount point of a share that is not mounted. */
+public final class MountedShares {
+  private static final Pattern SHARED_TYPE =
+      Pattern.compile("nfs4?|cifs|smb3|ceph|fuse\\.(ceph-fuse|glusterfs)|gfs2|ocfs2|lustre|gpfs");
+
+  private MountedShares() {}
+
+  /**
+   * Checks that a folder which the service has used before contains a file, or is on a network file
+   * system. This method blocks.
+   *
+   * @param pid the process whose view of the file systems the task gets
+   * @throws TaskFailure if the folder is missing, empty or broken
+   */
+  public static void requireData(Mount mount, long pid, String folder) {
+    if (SHARED_TYPE.matcher(typeOf(folder, MarkedProcesses.read(pid, "mountinfo"))).matches()) {
+      return;
+    }
+    // The final dot follows a folder that is a symbolic link.
+    Path path = Path.of("/proc/" + pid + "/root", folder);
+    try (Stream<Path> files =
+        Files.find(
+            Files.isDirectory(path) ? path.resolve(".") : path,
+            Integer.MAX_VALUE,
+            (file, kind) -> !kind.isDirectory())) {
+      if (files.findAny().isEmpty()) {
+        throw missing(mount, "is empty");
+      }
+    } catch (IOException | UncheckedIOException failure) {
+      throw missing(mount, "cannot be read");
+    }
+  }
+
+  /** Returns the failure of a task whose storage is in the given condition, such as "is empty". */
+  public static TaskFailure missing(Mount mount, String condition) {
+    String text =
+        "the storage for "
+            + mount.target()
+            + " "
+            + condition
+            + " on this node, although the service has used it before; mount the share, or remove the service and create it again to start without data";
+    return new TaskFailure(new Reason.StartFailed(text), text);
+  }
+
+  /** Returns the type of the file system that contains the folder. */
+  static String typeOf(String folder, String mountInfo) {
+    String type = "";
+    int longest = 0;
+    for (String line : mountInfo.lines().toList()) {
+      List<String> fields = List.of(line.split(" ", -1));
+      String point = FenceLabels.normalized(fields.get(4).replace("\\040", " "));
+      if (point.length() >= longest && FenceLabels.normalized(folder).startsWith(point)) {
+        longest = point.length();
+        type = fields.get(fields.indexOf("-") + 1);
+      }
+    }
+    return type;
+  }
+}

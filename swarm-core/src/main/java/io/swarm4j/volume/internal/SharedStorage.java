@@ -1,0 +1,104 @@
+package io.swarm4j.volume.internal;
+
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.store.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The storage to which the tasks of one slot write, as far as their spec identifies it.
+ *
+ * <p>A <em>place</em> is a host path, a volume's name or a volume's device, followed by a subpath.
+ * Two places overlap if one contains the other. Places may contain credentials, and must not be
+ * shown.
+ *
+ * @param written the places of all writable mounts
+ * @param exclusive the places of the mounts for which the spec declares a single writer
+ */
+public record SharedStorage(List<String> written, List<String> exclusive) {
+  private static final Pattern NETWORK_TYPE =
+      Pattern.compile("nfs4?|cifs|smb3|ceph|glusterfs|lustre");
+  private static final Pattern ADDRESS = Pattern.compile("(?:^|,)addr=([^,]+)");
+
+  public static SharedStorage of(State state, Task task) {
+    return of(task.serviceId(), state.specOf(task), task.slot());
+  }
+
+  public static SharedStorage of(ServiceId service, ServiceSpec spec, SlotKey slot) {
+    List<String> written = new ArrayList<>();
+    List<String> exclusive = new ArrayList<>();
+    for (Mount mount : spec.task().container().mounts()) {
+      if (isWritable(mount)) {
+        List<String> places = places(service, spec, slot, mount);
+        written.addAll(places);
+        if (isDeclared(spec, mount)) {
+          exclusive.addAll(places);
+        }
+      }
+    }
+    return new SharedStorage(written, exclusive);
+  }
+
+  /** Checks whether a task with this storage must not run beside a task with the other storage. */
+  public boolean conflictsWith(SharedStorage other) {
+    return overlap(exclusive, other.written) || overlap(written, other.exclusive);
+  }
+
+  private static boolean overlap(List<String> some, List<String> others) {
+    return some.stream()
+        .anyMatch(
+            one ->
+                others.stream().anyMatch(other -> one.startsWith(other) || other.startsWith(one)));
+  }
+
+  /** Checks whether a mount is a writable bind mount or a writable named volume. */
+  public static boolean isWritable(Mount mount) {
+    return !mount.readOnly()
+        && mount.source() != null
+        && !mount.source().isEmpty()
+        && (mount.type() == Mount.MountType.BIND || mount.type() == Mount.MountType.VOLUME);
+  }
+
+  /** Checks whether the spec declares a single writer for the mount. */
+  public static boolean isDeclared(ServiceSpec spec, Mount mount) {
+    return FenceLabels.lists(spec, FenceLabels.SINGLE_WRITER, mount);
+  }
+
+  /** Checks whether the options of a volume name a network file system. */
+  public static boolean isNetworkVolume(Mount mount) {
+    String type = mount.driverOptions().get("type");
+    return type != null && NETWORK_TYPE.matcher(type).matches();
+  }
+
+  /** Returns the places of a mount, with the placeholders for the service and the slot expanded. */
+  static List<String> places(ServiceId service, ServiceSpec spec, SlotKey slot, Mount mount) {
+    UnaryOperator<String> path =
+        text ->
+            FenceLabels.normalized(
+                new VolumeName(
+                        service, spec, slot, text + "/" + Objects.toString(mount.subpath(), ""))
+                    .source());
+    String source = path.apply(String.valueOf(mount.source()));
+    if (mount.type() == Mount.MountType.BIND) {
+      return List.of("path" + source);
+    }
+    String device = mount.driverOptions().get("device");
+    if (device == null || !mount.isLocalData() || !device.contains("/")) {
+      return List.of("volume" + source);
+    }
+    Matcher address = ADDRESS.matcher(mount.driverOptions().getOrDefault("o", ""));
+    String server = device.startsWith(":") && address.find() ? address.group(1) : "";
+    return List.of(
+        "volume" + source,
+        (isNetworkVolume(mount) ? "share" : "path") + path.apply(server + device));
+  }
+}
