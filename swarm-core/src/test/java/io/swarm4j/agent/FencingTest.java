@@ -13,6 +13,7 @@ import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -251,5 +252,27 @@ class FencingTest {
     assertThat(lease.renew(start.plus(Duration.ofSeconds(1)))).isTrue();
     manager.passSeconds(1);
     assertThat(lease.renew(start)).isFalse();
+  }
+
+  @Test
+  void aTaskThatCouldNotBeStoppedIsReportedAsEndedOnlyAfterItsExit() {
+    manager.start().assign(true, fenced);
+    manager.runtime.stopFails = new IllegalStateException("no engine");
+    manager.runtime.outage = Optional.of("no engine");
+
+    manager.passSeconds(60);
+    assertThat(stateReportedWithoutSession()).isEqualTo(TaskState.NEW);
+
+    manager.runtime.exit(fenced.task().id(), 137);
+    manager.passSeconds(20);
+    assertThat(stateReportedWithoutSession()).isEqualTo(TaskState.SHUTDOWN);
+  }
+
+  private TaskState stateReportedWithoutSession() {
+    return ((ToManager.Unfit) manager.heard.get(manager.heard.size() - 1))
+        .ended()
+        .get(0)
+        .status()
+        .state();
   }
 }

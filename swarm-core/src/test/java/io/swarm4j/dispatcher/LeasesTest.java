@@ -314,4 +314,20 @@ class LeasesTest {
     assertOrphanedAfter(11);
     assertThat(swarm.state(node)).isEqualTo(NodeState.DOWN);
   }
+
+  @Test
+  void aTaskDoesNotEndWhileItsNodeReportsThatItMayStillRun() {
+    original.report(TaskState.RUNNING);
+    TaskStatus mayRun = TaskStatus.of(TaskState.NEW, swarm.time.now(), "");
+    for (int i = 0; i < 6; i++) {
+      original.say(
+          new ToManager.Unfit(
+              node, "no engine", List.of(new ToManager.TaskReport(task.id(), mayRun))));
+      swarm.passSeconds(10);
+    }
+    assertThat(stored().state()).isEqualTo(TaskState.RUNNING);
+
+    swarm.passSeconds(2);
+    assertThat(stored().state()).isEqualTo(TaskState.ORPHANED);
+  }
 }

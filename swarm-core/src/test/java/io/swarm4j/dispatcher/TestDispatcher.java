@@ -25,6 +25,7 @@ import io.swarm4j.testing.HeldLog;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.volume.internal.StorageFence;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -45,6 +46,7 @@ final class TestDispatcher {
   final Ids ids = new Ids(time.newChance());
   private final ServiceId service = ids.service();
   private int slots;
+  StorageFence fence = arguments -> new CompletableFuture<>();
 
   /** Fakes the reachability of other managers, as the replicated log would report it. */
   static final class Managers {
@@ -72,6 +74,7 @@ final class TestDispatcher {
     dispatcher = new Dispatcher(store, loop, gate, managers::all);
     control = new ControlLoop(store, loop, time.newChance(), List.of(dispatcher));
     dispatcher.attach(control);
+    dispatcher.fenceWith(arguments -> fence.fence(arguments));
     store.open();
     time.settle();
     service(ServiceSpec.of("web", "nginx"));

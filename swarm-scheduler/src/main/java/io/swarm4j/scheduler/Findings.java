@@ -96,8 +96,9 @@ final class Findings {
                   "lacks the lease guard that a single writer needs",
                   30,
                   Subject.SWARM,
-                  "run the node as root beside its engine, or with the process runtime on Linux, on "
-                      + HOST));
+                  "give "
+                      + HOST
+                      + " the lease guard that a single writer needs, by running that node as root beside its engine"));
     } else if (!group.needs.pluginsPresent(node)) {
       add(
           Checks.PLUGIN,

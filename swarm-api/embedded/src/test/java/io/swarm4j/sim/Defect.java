@@ -20,6 +20,7 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.FormerLeases;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.network.allocator.Allocator;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.Reconciler;
@@ -92,6 +93,19 @@ enum Defect {
     @Override
     List<Reconciler> more() {
       return List.of(new Meddler(Defect::overtaking));
+    }
+  },
+
+  /** A task starts although another service holds its storage. */
+  IGNORES_A_SINGLE_WRITER(FencesStory.writers(), FencingInvariants.ONE_WRITER) {
+    @Override
+    List<Reconciler> more() {
+      return List.of(
+          new Meddler(
+              (task, tx) ->
+                  task.desiredState() == TaskState.READY && TaskWaits.isWaitingForStorage(task)
+                      ? task.withDesiredState(TaskState.RUNNING)
+                      : task));
     }
   },
 

@@ -14,6 +14,7 @@ import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TerminalSize;
+import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.FileTarget;
@@ -25,10 +26,14 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.testing.CollectedLog;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.TestTask;
+import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
+import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -49,6 +54,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
@@ -598,5 +605,27 @@ class ProcessRuntimeTest {
     }
 
     assertThat(log.texts()).doesNotContain("one");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aSingleWriterNeedsItsDataAndDiesWithItsLease(@TempDir Path share) throws Exception {
+    String path = share.toString();
+    ContainerSpec spec = shell(SLEEP).withMounts(List.of(Mount.bind(path, path)));
+    Map<String, String> labels = Map.of(FenceLabels.SINGLE_WRITER, path, FenceLabels.USED, path);
+    Loop clock = new VirtualTime(1).newLoop("agent");
+    TaskLease lease = new TaskLease(clock, MonotonicTime.now(clock).plus(Duration.ofMinutes(5)));
+    Container early = runtime.create(TestTask.of(spec).labels(labels).context());
+    ((TaskLease.Guarded) early).runUnder(lease);
+    assertThatThrownBy(() -> await(early.start())).hasMessageContaining("is empty");
+
+    Files.createFile(share.resolve("data"));
+    Container writer = runtime.create(TestTask.of(spec).labels(labels).context());
+    ((TaskLease.Guarded) writer).runUnder(lease);
+    await(writer.start());
+    lease.renew(MonotonicTime.now(clock).plus(Duration.ofMillis(10)));
+    lease.publish(Duration.ZERO);
+
+    assertThat(await(writer.exit()).code()).isEqualTo(137);
   }
 }

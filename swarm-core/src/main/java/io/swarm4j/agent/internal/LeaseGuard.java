@@ -2,7 +2,6 @@ package io.swarm4j.agent.internal;
 
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Reason;
-import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +10,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,8 +135,8 @@ public final class LeaseGuard {
   /** Kills the processes of a guarded task, blocks until none is left, and ends the guard. */
   public void finish() throws InterruptedException {
     Watch present = watch;
-    while (present != null && present.kill()) {
-      Times.sleep(POLL_MILLIS);
+    while (present != null && !present.isDismissed() && present.kill()) {
+      present.awaitDismissal();
     }
     dismiss();
   }
@@ -154,7 +155,7 @@ public final class LeaseGuard {
     private volatile @Nullable ProcessHandle main;
     private volatile long mainPid;
     private volatile long deadline = -1;
-    private volatile boolean dismissed;
+    private final CountDownLatch dismissal = new CountDownLatch(1);
 
     Watch(MarkedProcesses task, long starter, boolean required) {
       this.task = task;
@@ -191,7 +192,7 @@ public final class LeaseGuard {
       replace(fresh);
       renew();
       fresh.dismissOthers(task);
-      if (dismissed) {
+      if (isDismissed()) {
         dismiss();
       }
     }
@@ -207,11 +208,20 @@ public final class LeaseGuard {
       process = next;
     }
 
+    boolean isDismissed() {
+      return dismissal.getCount() == 0;
+    }
+
+    /** Waits until the guard is dismissed, or until the next check is due. */
+    void awaitDismissal() throws InterruptedException {
+      var unused = dismissal.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
     void supervise() {
       try {
-        while (!dismissed) {
+        while (!isDismissed()) {
           check();
-          Times.sleep(POLL_MILLIS);
+          awaitDismissal();
         }
       } catch (InterruptedException closing) {
         replace(null);
@@ -224,12 +234,12 @@ public final class LeaseGuard {
         GuardProcess present = process;
         if (GuardProcess.now() >= deadline) {
           boolean hasStarted = mainPid > 0;
-          if (!kill() && hasStarted && !dismissed) {
+          if (!kill() && hasStarted && !isDismissed()) {
             LOG.warn("task={} was killed by its guard, because its lease has ended", name);
             dismiss();
             killed.complete(null);
           }
-        } else if (present != null && !present.works() && !dismissed) {
+        } else if (present != null && !present.works() && !isDismissed()) {
           LOG.warn("the guard of task={} has failed, and is replaced", name);
           startProcess();
         }
@@ -251,7 +261,7 @@ public final class LeaseGuard {
     }
 
     void dismiss() {
-      dismissed = true;
+      dismissal.countDown();
       GuardProcess present;
       synchronized (this) {
         present = process;

@@ -156,6 +156,8 @@ final class ImageStoreStub implements AutoCloseable {
       values = List.of("OK");
     } else if (path.equals("/info")) {
       values = List.of(Map.of("SystemTime", Instant.now().toString()));
+    } else if (path.equals("/plugins")) {
+      values = List.of(List.of());
     } else if (path.equals("/events")) {
       values = events;
     } else if (path.equals("/images/json")) {
