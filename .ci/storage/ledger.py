@@ -56,8 +56,12 @@ def insert(host, address):
 def runs(container):
     """A killed process may still wait for unreachable storage, but never runs its code again."""
     try:
-        statuses = (Path(f"/proc/{pid}/status").read_text() for pid in container.read_text().split())
-        return any(not int(re.search(r"ShdPnd:\t(\w+)", text)[1], 16) & SIGKILL for text in statuses)
+        statuses = (
+            Path(f"/proc/{pid}/status").read_text() for pid in container.read_text().split()
+        )
+        return any(
+            not int(re.search(r"ShdPnd:\t(\w+)", text)[1], 16) & SIGKILL for text in statuses
+        )
     except OSError:
         return False
 

@@ -257,13 +257,12 @@ class FencingTest {
   @Test
   void aTaskThatCouldNotBeStoppedIsReportedAsEndedOnlyAfterItsExit() {
     manager.start().assign(true, fenced);
-    manager.runtime.stopFails = new IllegalStateException("no engine");
+    manager.runtime.stopTakes = Duration.ofSeconds(40);
     manager.runtime.outage = Optional.of("no engine");
 
     manager.passSeconds(60);
     assertThat(stateReportedWithoutSession()).isEqualTo(TaskState.NEW);
 
-    manager.runtime.exit(fenced.task().id(), 137);
     manager.passSeconds(20);
     assertThat(stateReportedWithoutSession()).isEqualTo(TaskState.SHUTDOWN);
   }
