@@ -394,4 +394,13 @@ class SingleWriterTest {
               return tx.put(tx.cluster().withFeatureLevel(7));
             }));
   }
+
+  @Test
+  void thePlanWarnsOnlyOfAnUnfencedWriterOfASharedVolume() {
+    assertThat(swarm.services().plan(plain("db", PLUGIN)).toString()).contains("may keep writing");
+    assertThat(swarm.services().plan(plain("db", BIND)).toString())
+        .doesNotContain("may keep writing");
+    assertThat(swarm.services().plan(writer("db", PLUGIN)).toString())
+        .doesNotContain("may keep writing");
+  }
 }

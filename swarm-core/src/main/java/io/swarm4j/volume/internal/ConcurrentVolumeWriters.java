@@ -1,5 +1,6 @@
 package io.swarm4j.volume.internal;
 
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.internal.FenceLabels;
@@ -20,8 +21,8 @@ public final class ConcurrentVolumeWriters {
 
   /**
    * Returns a warning if a start-first update or rollback would let two tasks write to the same
-   * local volume, or if one unfenced replica writes to a network file system, and otherwise an
-   * empty string. The text does not include the name of the service.
+   * local volume, or if one unfenced replica writes to a shared volume, and otherwise an empty
+   * string. The text does not include the name of the service.
    */
   public static String warning(ServiceSpec spec) {
     return Stream.of(ofStartFirst(spec), ofSharedVolume(spec))
@@ -34,7 +35,8 @@ public final class ConcurrentVolumeWriters {
       return "";
     }
     return spec.task().container().mounts().stream()
-        .filter(mount -> SharedStorage.isWritable(mount) && SharedStorage.isNetworkVolume(mount))
+        .filter(SharedStorage::isWritable)
+        .filter(mount -> SharedStorage.isNetworkVolume(mount) || isOfPlugin(mount))
         .map(
             mount ->
                 "the task of an unreachable node may keep writing to the shared volume "
@@ -45,6 +47,10 @@ public final class ConcurrentVolumeWriters {
                     + mount.target())
         .findFirst()
         .orElse("");
+  }
+
+  private static boolean isOfPlugin(Mount mount) {
+    return mount.driver() != null && !mount.driver().matches("|local");
   }
 
   private static String ofStartFirst(ServiceSpec spec) {
