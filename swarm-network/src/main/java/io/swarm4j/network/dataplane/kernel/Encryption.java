@@ -37,6 +37,9 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
    */
   static final int MARK = 0x53344a;
 
+  /** The packet mark of a VXLAN packet that has arrived encrypted. */
+  static final int DECRYPTED = 0x53044a;
+
   /**
    * The priority of the swarm's IPsec policies, which distinguishes them from the policies of other
    * programs.

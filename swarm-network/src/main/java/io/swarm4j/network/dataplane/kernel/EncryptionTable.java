@@ -8,16 +8,26 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The nftables table that marks the outgoing packets of encrypted overlay networks for IPsec, and
- * drops incoming packets that were not encrypted. It is a separate table, so that hosts without
- * encrypted networks do not run its hooks.
+ * The nftables rules that enforce IPsec on encrypted overlay networks. They have tables of their
+ * own, so that hosts without encrypted networks do not run their hooks.
+ *
+ * <p>The table of the family {@code bridge} marks each outgoing frame. The frame needs that mark to
+ * pass the {@link Gate} of the VXLAN device, and the same mark selects the IPsec policy. The table
+ * of the family {@code ip} drops a packet that no policy encrypts, or that arrives unencrypted. It
+ * marks decrypted packets for the gate. The table of the family {@code inet} repeats these checks,
+ * so that the loss of one table together with the policies does not release plain text.
  *
  * @param networks the VXLAN identifiers of the encrypted networks, formatted as nft lists them
  */
 record EncryptionTable(Set<String> networks, int port) {
   static final String NAME = "swarm4j_esp";
 
-  private static final String SET = "networks";
+  private static final List<String> FAMILIES = List.of("bridge", "ip", "inet");
+
+  private static final int EARLY = -300;
+
+  /** A hook priority after the NAT rules and the packet marks of other programs. */
+  private static final int LATE = 2000;
 
   /**
    * The nft expression for a packet's VXLAN identifier, which follows eight bytes of UDP header and
@@ -46,35 +56,73 @@ record EncryptionTable(Set<String> networks, int port) {
   }
 
   /**
-   * Returns the nft commands that replace any existing table of this name with this table. If there
-   * are no encrypted networks, the commands only delete the table.
+   * Returns the nft commands that replace the existing tables. If there are no encrypted networks,
+   * the commands only delete the tables.
    */
   List<String> create() {
     List<String> commands = new ArrayList<>();
-    commands.add("add table ip " + NAME);
-    commands.add("delete table ip " + NAME);
-    if (!networks.isEmpty()) {
-      String ours = "udp dport " + port + " " + VNI + " @" + SET;
-      commands.add("table ip " + NAME + " { comment \"made by swarm4j\"; }");
-      commands.add(
-          String.format(
-              Locale.ROOT,
-              "add set ip %s %s { typeof %s; elements = { %s }; }",
-              NAME,
-              SET,
-              VNI,
-              String.join(", ", networks)));
-      commands.add("add chain ip " + NAME + " outgoing { type route hook output priority -300; }");
-      commands.add(
-          String.format(
-              Locale.ROOT,
-              "add rule ip %s outgoing %s meta mark set 0x%08x",
-              NAME,
-              ours,
-              Encryption.MARK));
-      commands.add("add chain ip " + NAME + " incoming { type filter hook input priority -300; }");
-      commands.add("add rule ip " + NAME + " incoming " + ours + " meta ipsec missing drop");
+    for (String family : FAMILIES) {
+      String table = family + " " + NAME;
+      commands.add("add table " + table);
+      commands.add("delete table " + table);
+      if (!networks.isEmpty()) {
+        commands.add("table " + table + " { comment \"made by swarm4j\"; }");
+        commands.addAll(family.equals("bridge") ? forFrames(table) : forPackets(family, table));
+      }
     }
     return commands;
+  }
+
+  private List<String> forFrames(String table) {
+    String devices =
+        networks.stream()
+            .map(vni -> "\"s4jx" + Integer.decode(vni) + "\"")
+            .collect(Collectors.joining(", "));
+    return List.of(
+        "add set " + table + " tunnels { type ifname; }",
+        "add element " + table + " tunnels { " + devices + " }",
+        chain(table, "outgoing", "filter", "postrouting", LATE),
+        rule(table, "outgoing", "oifname @tunnels " + mark(Encryption.MARK)),
+        chain(table, "incoming", "filter", "prerouting", EARLY),
+        rule(table, "incoming", "iifname @tunnels " + mark(0)));
+  }
+
+  private List<String> forPackets(String family, String table) {
+    boolean first = family.equals("ip");
+    String ours =
+        (first ? "" : "meta nfproto ipv4 ") + "udp dport " + port + " " + VNI + " @networks ";
+    // Drops only this host's own packets, because it may forward the VXLAN traffic of others.
+    // Another program may have changed either their source address or their mark.
+    String plain = ours + "rt ipsec missing ";
+    String marked = "oifname != \"s4jb*\" meta mark " + Encryption.MARK;
+    List<String> commands =
+        new ArrayList<>(
+            List.of(
+                "add set " + table + " networks { typeof " + VNI + "; }",
+                "add element " + table + " networks { " + String.join(", ", networks) + " }",
+                chain(table, "leaving", "filter", "postrouting", LATE),
+                rule(table, "leaving", plain + "fib saddr type local drop"),
+                rule(table, "leaving", plain + marked + " drop"),
+                chain(table, "incoming", "filter", "input", LATE),
+                rule(table, "incoming", ours + "meta ipsec missing drop"),
+                rule(table, "incoming", ours + "meta ipsec exists " + mark(Encryption.DECRYPTED))));
+    if (first) {
+      commands.add(chain(table, "outgoing", "route", "output", EARLY));
+      commands.add(rule(table, "outgoing", ours + mark(Encryption.MARK)));
+    }
+    return commands;
+  }
+
+  private static String chain(String table, String name, String type, String hook, int priority) {
+    String settings = "type " + type + " hook " + hook + " priority " + priority;
+    return "add chain " + table + " " + name + " { " + settings + "; }";
+  }
+
+  private static String rule(String table, String chain, String rule) {
+    return "add rule " + table + " " + chain + " " + rule;
+  }
+
+  private static String mark(int value) {
+    return String.format(Locale.ROOT, "meta mark set 0x%08x", value);
   }
 }

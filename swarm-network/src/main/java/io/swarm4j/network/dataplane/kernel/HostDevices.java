@@ -40,8 +40,10 @@ final class HostDevices {
   /**
    * Makes the swarm's devices on the host match the given overlay networks, whatever their current
    * state. Devices that are already correct are kept.
+   *
+   * @param protect runs when the devices exist, and before a new device can send to other nodes
    */
-  void replace(List<Overlay> overlays, int port) {
+  void replace(List<Overlay> overlays, int port, Runnable protect) {
     Map<String, Link> present = host.links().ours();
     List<String> ip = new ArrayList<>();
     Set<String> fresh = new HashSet<>();
@@ -67,6 +69,7 @@ final class HostDevices {
     }
     ip.addAll(0, present.keySet().stream().map(name -> "link del " + name).toList());
     configure(ip, overlays, port);
+    protect.run();
     overlays.forEach(this::loosenRouting);
     overlays.forEach(this::enableIpv6);
     for (Overlay overlay : overlays) {
@@ -118,8 +121,10 @@ final class HostDevices {
   /**
    * Creates and updates devices to get from one list of overlay networks to another. {@link
    * #removeGone} deletes the devices that are no longer needed.
+   *
+   * @param protect runs when the devices exist, and before a new device can send to other nodes
    */
-  void change(List<Overlay> before, List<Overlay> after, int port) {
+  void change(List<Overlay> before, List<Overlay> after, int port, Runnable protect) {
     Map<Integer, Overlay> old = byVni(before);
     for (Overlay overlay : after) {
       Overlay known = old.get(overlay.vni());
@@ -134,6 +139,10 @@ final class HostDevices {
         host.ip(OverlayDevices.move(overlay));
         enableIpv6(overlay);
       }
+    }
+    protect.run();
+    for (Overlay overlay : after) {
+      Overlay known = old.get(overlay.vni());
       List<Remote> remotes = known == null ? List.of() : known.remotes();
       entries(OverlayDevices.changes(remotes, overlay));
     }

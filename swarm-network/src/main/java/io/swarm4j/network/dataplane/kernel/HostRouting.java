@@ -20,8 +20,9 @@ import java.util.stream.Stream;
  * All methods block.
  *
  * <p>The table is used for packets that {@link Steering} has marked, and for packets whose source
- * is the node's address on an overlay. It is also the last resort for packets for which the host
- * has no route.
+ * is the node's address on an overlay. It is also the last resort for the host's own packets. An
+ * unmarked packet is never forwarded into an overlay, so the overlays stay isolated if the host
+ * loses its nftables rules.
  */
 final class HostRouting {
   private static final String TABLE = "5344";
@@ -33,28 +34,33 @@ final class HostRouting {
   private static final String FIRST = "pref 100 from ";
 
   /**
-   * The low-priority routing rule that applies the overlay routes to packets for which the host has
-   * no route. It is needed because a packet must have some route before {@link Steering} can mark
-   * it for an overlay network. The packet's source address also needs a route to pass {@code
-   * rp_filter}.
+   * The low-priority routing rule that applies the overlay routes to the host's own packets if they
+   * have no other route. It is needed because such a packet must have some route before {@link
+   * Steering} can mark it for an overlay network.
    */
-  private static final String LAST = "pref 40000 from all";
+  private static final String LAST = "pref 40000 from all iif lo";
+
+  /**
+   * The table of routes that lead to each overlay through a gateway that does not exist. A host
+   * without a default route needs them, because {@code rp_filter} lets it forward a task's packet
+   * only if there is a route back to the task.
+   */
+  private static final String DEAD_ENDS = "5345";
+
+  /** The IPv4 dummy address of RFC 7600, which no machine has. */
+  private static final String NO_GATEWAY = "192.0.0.8";
 
   private static final String LISTING =
-      "ip $0 rule show table $1; ip $0 route show table main proto kernel | sed 's/^/main /';"
-          + " ip $0 route show table $1 2> /dev/null | sed 's/^/own /'";
+      "ip $0 route show table main proto kernel | sed 's/^/main /'; for table; do"
+          + " ip $0 rule show table $table;"
+          + " ip $0 route show table $table 2> /dev/null | sed \"s/^/$table /\"; done";
 
   /**
    * The input for {@code ip -batch} that lists the same rules and routes as {@link #LISTING}, but
-   * needs one process instead of six. The output is never parsed, only compared with earlier
-   * output.
+   * needs only one process. The output is never parsed, only compared with earlier output.
    */
   private static final String QUICK_LISTING =
-      "rule show table "
-          + TABLE
-          + "\nroute show table main proto kernel\nroute show table "
-          + TABLE
-          + "\n";
+      "rule show\nroute show table main proto kernel\nroute show table " + TABLE + "\n";
 
   private final NamespaceTools host;
 
@@ -88,13 +94,14 @@ final class HostRouting {
   }
 
   private boolean restore(Family family, List<Overlay> overlays) {
+    String queries =
+        QUICK_LISTING + (family == Family.V4 ? "route show table " + DEAD_ENDS + "\n" : "");
     String seen;
     try {
       seen =
           wanted(family, overlays)
               + host.commands()
-                  .run(
-                      host.namespace().command("ip", option(family), "-batch", "-"), QUICK_LISTING);
+                  .run(host.namespace().command("ip", option(family), "-batch", "-"), queries);
     } catch (KernelException noTable) {
       return put(family, overlays);
     }
@@ -186,6 +193,8 @@ final class HostRouting {
         if (family == Family.V4) {
           // This rule routes the host's own connections to its published ports.
           entries.add(rule(FIRST + "127.0.0.0/8"));
+          entries.add(rule("pref 40001 from all", DEAD_ENDS));
+          entries.add(route(subnet.first() + "/" + subnet.prefix(), overlay.bridge(), DEAD_ENDS));
         }
       }
     }
@@ -199,24 +208,30 @@ final class HostRouting {
    */
   private Set<String> actualEntries(Family family) {
     Set<String> entries = new TreeSet<>();
-    for (String[] words : host.lines("sh", "-c", LISTING, option(family), TABLE)) {
+    for (String[] words : host.lines("sh", "-c", LISTING, option(family), TABLE, DEAD_ENDS)) {
       String device = after(words, "dev", "");
       if (words[0].matches("\\d+:")) {
         String listed = String.join(" ", words).replaceFirst(":", "");
-        entries.add(rule("pref " + listed.replaceFirst(" lookup .*", "")));
+        String table = after(words, "lookup", "").equals(DEAD_ENDS) ? DEAD_ENDS : TABLE;
+        entries.add(rule("pref " + listed.replaceFirst(" lookup .*", ""), table));
       } else if (HostDevices.isOurs(device) && !words[1].startsWith("fe80:")) {
-        entries.add(route(words[1], device, words[0].equals("own") ? TABLE : "main"));
+        entries.add(route(words[1], device, words[0]));
       }
     }
     return entries;
   }
 
   private static String rule(String selector) {
-    return "rule " + selector + " table " + TABLE;
+    return rule(selector, TABLE);
+  }
+
+  private static String rule(String selector, String table) {
+    return "rule " + selector + " table " + table;
   }
 
   private static String route(String subnet, String device, String table) {
-    return "route " + subnet + " dev " + device + " table " + table;
+    String gateway = table.equals(DEAD_ENDS) ? " via " + NO_GATEWAY + " onlink" : "";
+    return "route " + subnet + gateway + " dev " + device + " table " + table;
   }
 
   private static String option(Family family) {

@@ -21,31 +21,35 @@ final class Ipsec {
   private static final long RENEWAL_THRESHOLD = 1L << 31;
   private static final String PROBE = "src 127.0.0.1 dst 127.0.0.1 proto esp spi 0x53344a00";
 
-  private final NetworkNamespace namespace;
-  private final CommandRunner commands;
+  private final NamespaceTools host;
 
   Ipsec(NetworkNamespace namespace, CommandRunner commands) {
-    this.namespace = namespace;
-    this.commands = commands;
+    this.host = new NamespaceTools(namespace, commands);
   }
 
-  /**
-   * Tests whether the kernel supports ESP with AES-GCM. Returns the error message if it does not,
-   * or an empty string if it does.
-   */
+  /** Returns what the kernel lacks for IPsec and its nftables rules, or an empty string. */
   String checkSupport() {
+    String feature = "ESP with AES-GCM (CONFIG_INET_ESP, CONFIG_CRYPTO_GCM)";
     try {
-      ip(
-          List.of(
-              "xfrm state add "
-                  + PROBE
-                  + " mode transport aead rfc4106(gcm(aes)) 0x"
-                  + "00".repeat(20)
-                  + " 128"));
-      ip(List.of("xfrm state delete " + PROBE));
+      addProbe();
+      host.ip(List.of("xfrm state delete " + PROBE));
+      feature = "nftables for bridges and inet (CONFIG_NF_TABLES_BRIDGE, CONFIG_NFT_FIB_INET)";
+      host.checkNft(new EncryptionTable(Set.of("0x1"), 1).create());
       return "";
     } catch (KernelException refused) {
-      return String.valueOf(refused.getMessage()).strip();
+      return "the kernel lacks " + feature + ": " + refused.getMessage();
+    }
+  }
+
+  private void addProbe() {
+    String key = "aead rfc4106(gcm(aes)) 0x" + "00".repeat(20) + " 128";
+    try {
+      host.ip(List.of("xfrm state add " + PROBE + " mode transport " + key));
+    } catch (KernelException refused) {
+      // A process that was killed during the check has left its probe behind.
+      if (!String.valueOf(refused.getMessage()).contains("File exists")) {
+        throw refused;
+      }
     }
   }
 
@@ -64,7 +68,7 @@ final class Ipsec {
         .policies()
         .forEach(
             (id, content) -> addIfOther("policy update", id, content, before.policies(), changes));
-    ip(changes);
+    host.ip(changes);
     if (!table.with(next).equals(table)) {
       nft(table.with(next));
     }
@@ -92,7 +96,7 @@ final class Ipsec {
     before.states().keySet().stream()
         .filter(id -> !after.states().containsKey(id))
         .forEach(id -> changes.add("xfrm state delete " + id));
-    ip(changes);
+    host.ip(changes);
   }
 
   /**
@@ -101,7 +105,9 @@ final class Ipsec {
    */
   void replace(Encryption wanted, EncryptionTable table) {
     if (wanted.equals(Encryption.NONE)) {
-      remove();
+      // A network without peers needs its rules too, because a later change adds only the peers.
+      nft(table);
+      removeStatesAndPolicies();
       return;
     }
     // Treats each existing security association with a desired SPI as correct. Its key need not be
@@ -140,7 +146,7 @@ final class Ipsec {
                 changes.add("xfrm state add " + id + " " + content);
               }
             });
-    ip(changes);
+    host.ip(changes);
     return changes.size() / 2;
   }
 
@@ -153,22 +159,35 @@ final class Ipsec {
     STATE
         .matcher(list("state", "list", "nokeys", "reqid", Integer.toString(Encryption.MARK)))
         .results()
+        // While an IKE daemon runs on the host, the kernel replaces a lost association with a
+        // placeholder that has the same SPI but no key.
+        .filter(each -> each.group().contains("aead "))
         .forEach(each -> sent.put(each.group(1) + " " + each.group(2), Long.decode(each.group(3))));
     return sent;
   }
 
   /**
-   * Removes the swarm's IPsec policies and states, and the table that marks packets. A host without
-   * IPsec support is not an error.
+   * Removes the swarm's IPsec policies and states, and their nftables tables. A host without IPsec
+   * support is not an error.
    */
   void remove() {
-    nft(new EncryptionTable(Set.of(), 0));
+    host.nft(
+        host.run("nft", "list", "tables")
+            .lines()
+            .map(String::strip)
+            .filter(table -> table.endsWith(" " + EncryptionTable.NAME))
+            .map(table -> "delete " + table)
+            .toList());
+    removeStatesAndPolicies();
+  }
+
+  private void removeStatesAndPolicies() {
     for (String all :
         List.of(
             "policy deleteall priority " + Encryption.PRIORITY,
             "state deleteall reqid " + Encryption.MARK)) {
       try {
-        ip(List.of("xfrm " + all));
+        host.ip(List.of("xfrm " + all));
       } catch (KernelException hasNone) {
         return;
       }
@@ -176,31 +195,17 @@ final class Ipsec {
   }
 
   /**
-   * Returns a difference for each desired IPsec state, policy or packet mark that is missing in the
-   * kernel.
+   * Returns a difference for each desired IPsec state, policy or nftables rule that is missing in
+   * the kernel.
    */
   List<Difference> differences(Encryption intended, EncryptionTable table) {
     List<Difference> found = new ArrayList<>();
     if (!intended.equals(Encryption.NONE)) {
-      compare("IPsec state ", intended.states().keySet(), list("state", "list", "nokeys"), found);
+      String usable = String.join("\n", sentByAssociation().keySet());
+      compare("IPsec state ", intended.states().keySet(), usable, found);
       compare("IPsec policy ", intended.policies().values(), list("policy", "list"), found);
-      String listing = "";
-      try {
-        listing =
-            commands.run(
-                namespace.command("nft", "-n", "list", "table", "ip", EncryptionTable.NAME), "");
-      } catch (KernelException absent) {
-        // Continues with an empty listing, because the nftables table does not exist. The code
-        // below then reports the IPsec mark of every encrypted network as missing.
-      }
-      Set<String> marked = new HashSet<>();
-      NftListing.read(listing).values().forEach(set -> marked.addAll(set.keySet()));
-      table.networks().stream()
-          .filter(vni -> !marked.contains(vni))
-          // Older versions of nft list the identifier in decimal.
-          .filter(vni -> !marked.contains(Long.decode(vni).toString()))
-          .forEach(vni -> found.add(new Difference("IPsec mark of network " + vni, "set", "")));
     }
+    found.addAll(MissingRules.find(host, table.create()));
     return found;
   }
 
@@ -224,16 +229,10 @@ final class Ipsec {
   private String list(String... words) {
     List<String> command = new ArrayList<>(List.of("ip", "xfrm"));
     command.addAll(List.of(words));
-    return commands.run(namespace.command(command.toArray(String[]::new)), "");
-  }
-
-  private void ip(List<String> batch) {
-    if (!batch.isEmpty()) {
-      commands.run(namespace.command("ip", "-batch", "-"), String.join("\n", batch) + "\n");
-    }
+    return host.run(command.toArray(String[]::new));
   }
 
   private void nft(EncryptionTable table) {
-    commands.run(namespace.command("nft", "-f", "-"), String.join("\n", table.create()) + "\n");
+    host.nft(table.create());
   }
 }

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  * source address. The number of rules does not grow with the number of tenants. A host without a
  * tenant's network does not have this table.
  *
- * <p>Two other classes complete the isolation. {@link NatTable} isolates all overlay networks from
- * each other, and {@link IngressLinks} protects the ingress network, which all tenants share.
+ * <p>Other classes complete the isolation. {@link Gates} stops the traffic if this table is lost.
+ * {@link NatTable} isolates all overlay networks from each other, and {@link IngressLinks} protects
+ * the ingress network, which all tenants share.
  *
  * @param port the UDP port of VXLAN
  */
@@ -30,6 +31,13 @@ record IsolationTable(Isolation isolation, int port) {
   private static final String QUERY =
       "meta l4proto { tcp, udp } th dport 53 fib daddr . iif type local accept";
   private static final String TO_ROUTER = "meta nfproto ipv4 meta l4proto . th dport @routers";
+
+  /** The statement that tells {@link NatTable} that this table has checked the packet. */
+  private static final String CHECKED =
+      "meta mark set meta mark & " + Integer.toUnsignedString(~Gate.TENANT_BIT);
+
+  /** The hook priority that runs before the filter chains of {@link NatTable}. */
+  private static final int BEFORE_FILTERS = -1;
 
   /** The hook priority that runs after connection tracking and before all address translation. */
   private static final int BEFORE_NAT = -110;
@@ -52,7 +60,11 @@ record IsolationTable(Isolation isolation, int port) {
 
   private static final List<String> ENTERING =
       List.of(
-          ANSWER, QUERY, "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept", "drop");
+          CHECKED,
+          ANSWER,
+          QUERY,
+          "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept",
+          "drop");
 
   /**
    * Returns the nftables rules for the packets that the host forwards from tenants' tasks.
@@ -63,6 +75,7 @@ record IsolationTable(Isolation isolation, int port) {
    */
   private List<String> leaving() {
     return List.of(
+        CHECKED,
         "oifname \"s4jb*\" accept",
         ANSWER,
         "udp dport " + port + " drop",
@@ -121,8 +134,8 @@ record IsolationTable(Isolation isolation, int port) {
             .map(node -> FROM_SCOPE + "ct state new " + node + " goto calls")
             .toList();
     hook("prerouting", BEFORE_NAT, toNodes, commands);
-    hook("input", 0, List.of(FROM_SCOPE + "goto entering"), commands);
-    hook("forward", 0, List.of(FROM_SCOPE + "goto leaving"), commands);
+    hook("input", BEFORE_FILTERS, List.of(FROM_SCOPE + "goto entering"), commands);
+    hook("forward", BEFORE_FILTERS, List.of(FROM_SCOPE + "goto leaving"), commands);
     elements().forEach((set, elements) -> change("add", set, elements, commands));
     return commands;
   }

@@ -138,6 +138,13 @@ public record KernelConfig(
         revision, overlays, ports, tasksHere, tasks, keys, port, called, isolation);
   }
 
+  /** Returns a copy without the encrypted overlay networks. */
+  KernelConfig withoutEncrypted() {
+    List<Overlay> plain = overlays.stream().filter(overlay -> !overlay.encrypted()).toList();
+    return new KernelConfig(
+        revision, plain, published, tasksHere, tasks, keys, port, called, isolation);
+  }
+
   /** Returns a copy with the given tasks. */
   KernelConfig withTasks(List<LocalTask> others) {
     return new KernelConfig(

@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
 public final class KernelNode {
   private static final Logger log = LoggerFactory.getLogger(KernelNode.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration ENCRYPTION_RETRY = Duration.ofSeconds(30);
 
   private final NodeId node;
   private final KernelPlane plane;
@@ -83,6 +84,11 @@ public final class KernelNode {
   private boolean dirty = true;
   private @Nullable KernelConfig applying;
   private boolean retrying;
+  private boolean retryingEncryption;
+  private boolean encryptionCheckDue;
+
+  /** The reason why the applied configuration omits encrypted networks; empty if it omits none. */
+  private String noEncryption = "";
 
   private record Ready(Task task, CompletableFuture<Map<NetworkId, Overlay>> done) {}
 
@@ -194,6 +200,10 @@ public final class KernelNode {
     outlooks = intended.outlooks();
     applying = config;
     long asOf = generation;
+    if (encryptionCheckDue) {
+      encryptionCheckDue = false;
+      plane.checkEncryption();
+    }
     plane
         .apply(config)
         .whenComplete((revision, failure) -> loop.execute(() -> finish(config, asOf, failure)));
@@ -204,7 +214,8 @@ public final class KernelNode {
     obstacle = failure == null ? "" : Failures.message(failure);
     if (failure == null) {
       List<String> before = bridges();
-      overlays = config.overlays();
+      noteEncryption(config);
+      overlays = (noEncryption.isEmpty() ? config : config.withoutEncrypted()).overlays();
       if (!bridges().equals(before)) {
         onOverlays.accept(byNetwork(view));
       }
@@ -221,6 +232,30 @@ public final class KernelNode {
           failure);
       dirty = true;
       loop.schedule(RETRY, this::apply);
+    }
+  }
+
+  /**
+   * Records whether the plane has left out encrypted networks. In that case the host is checked
+   * again later, because the operator may install what it lacks.
+   */
+  private void noteEncryption(KernelConfig config) {
+    String lack =
+        config.overlays().stream().anyMatch(Overlay::encrypted) ? plane.noEncryption() : "";
+    if (!lack.isEmpty() && !lack.equals(noEncryption)) {
+      log.warn("node {} does not connect to encrypted networks, because {}", node, lack);
+    }
+    noEncryption = lack;
+    if (!lack.isEmpty() && !retryingEncryption) {
+      retryingEncryption = true;
+      loop.schedule(
+          ENCRYPTION_RETRY,
+          () -> {
+            retryingEncryption = false;
+            encryptionCheckDue = true;
+            dirty = true;
+            apply();
+          });
     }
   }
 
@@ -266,6 +301,19 @@ public final class KernelNode {
   }
 
   private boolean completeIfReady(Ready ready) {
+    for (Attachment attachment : ready.task().attachments()) {
+      Network network = view.network(attachment.network());
+      if (!noEncryption.isEmpty() && network != null && network.spec().encrypted()) {
+        String message =
+            "this node cannot encrypt the network "
+                + network.name()
+                + ", because "
+                + noEncryption
+                + "; install what is missing, or keep the service off this node with a constraint";
+        ready.done().completeExceptionally(new KernelException(message));
+        return true;
+      }
+    }
     return isReady(ready.task()) && ready.done().complete(overlaysFor(ready.task()));
   }
 
@@ -315,7 +363,8 @@ public final class KernelNode {
 
   /**
    * Waits until this node has a bridge for each of the task's networks. The returned stage then
-   * completes with the node's overlay networks.
+   * completes with the node's overlay networks. It fails with a {@link KernelException} if the host
+   * cannot encrypt one of the task's networks.
    *
    * <p>If the task belongs to a tenant, the result contains only that tenant's networks. Such a
    * task is connected to the ingress network later, by {@link #started}.
@@ -324,10 +373,9 @@ public final class KernelNode {
     CompletableFuture<Map<NetworkId, Overlay>> done = new CompletableFuture<>();
     loop.execute(
         () -> {
-          if (isReady(task)) {
-            done.complete(overlaysFor(task));
-          } else {
-            waiting.add(new Ready(task, done));
+          Ready ready = new Ready(task, done);
+          if (!completeIfReady(ready)) {
+            waiting.add(ready);
           }
         });
     return done;

@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * The kernel data plane of one node. It configures bridges, VXLAN devices, routes, nftables and
  * IPsec so that the Linux kernel carries the swarm's traffic. It needs the privilege to administer
  * the network, and the programs {@code ip}, {@code bridge}, {@code nft} and {@code nsenter}.
+ * Encrypted networks also need {@code tc}.
  *
  * <p>The plane remembers the last {@link KernelConfig} that it applied, and normally sends only the
  * differences to the kernel. This keeps updates cheap, but changes by other programs go unnoticed
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class KernelPlane implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KernelPlane.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final int MAX_LOGGED_PARTS = 20;
   private static final Duration IDLE_ROUND = Duration.ofSeconds(5);
 
   private final Loop loop;
@@ -65,7 +67,7 @@ public final class KernelPlane implements AutoCloseable {
     if (enter != null) {
       loop.execute(enter);
     }
-    loop.execute(() -> noEncryption = kernel.noEncryption());
+    checkEncryption();
     loop.execute(() -> noIpv6 = kernel.noIpv6());
   }
 
@@ -83,7 +85,8 @@ public final class KernelPlane implements AutoCloseable {
 
   /**
    * Applies a configuration to the kernel. Calls take effect in order, and a configuration that is
-   * older than the applied one is ignored.
+   * older than the applied one is ignored. Encrypted networks are left out if the host lacks a
+   * feature that they need; see {@link #unsupported}.
    *
    * @return a stage that completes with the applied revision. It fails with a {@link
    *     KernelException} if the kernel rejects the configuration, in which case the next call
@@ -99,7 +102,9 @@ public final class KernelPlane implements AutoCloseable {
     if (present != null && kernelStateKnown && wanted.revision() < present.revision()) {
       return present.revision();
     }
-    KernelConfig config = foreign.withoutForeignPorts(wanted, present);
+    KernelConfig config =
+        foreign.withoutForeignPorts(
+            noEncryption.isEmpty() ? wanted : wanted.withoutEncrypted(), present);
     boolean wasCertain = kernelStateKnown;
     kernelStateKnown = false;
     if (present != null && wasCertain && present.port() == config.port()) {
@@ -112,6 +117,25 @@ public final class KernelPlane implements AutoCloseable {
     kernelStateKnown = true;
     reserve(config);
     return config.revision();
+  }
+
+  /**
+   * Checks whether the host supports encrypted networks, before the next configuration is applied.
+   */
+  void checkEncryption() {
+    loop.execute(
+        () -> {
+          noEncryption = kernel.noEncryption();
+          if (noEncryption.isEmpty()) {
+            kernelStateKnown =
+                false; // Running tasks may have to be attached to their bridges again.
+          }
+        });
+  }
+
+  /** Returns what the host lacks for encrypted networks, or an empty string if it supports them. */
+  String noEncryption() {
+    return noEncryption;
   }
 
   /**
@@ -196,9 +220,9 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Applies the configuration again if the host's rules were flushed, for example by a firewall
-   * reload. Also adds the node's rules to a firewall that was enabled in the meantime. This check
-   * is much cheaper than {@link #diagnose}.
+   * Applies the configuration again if the host's rules or IPsec settings were flushed, for example
+   * by a firewall reload, and logs what was missing. Also adds the node's rules to a firewall that
+   * was enabled in the meantime. This check is much cheaper than {@link #diagnose}.
    *
    * @return a stage that completes with whether any rules or routes were missing or misplaced
    */
@@ -208,12 +232,32 @@ public final class KernelPlane implements AutoCloseable {
           KernelConfig present = inForce;
           if (present == null) {
             return false;
-          } else if (kernel.hasTables(present)) {
-            return kernel.restoreRules(present);
+          }
+          List<Difference> encryption = kernel.restoreEncryption();
+          logRestored(encryption);
+          List<Difference> rules = kernel.lostRules(present);
+          if (rules.isEmpty()) {
+            return kernel.restoreRules(present) || !encryption.isEmpty();
           }
           restore(present);
+          logRestored(rules);
           return true;
         });
+  }
+
+  private static void logRestored(List<Difference> lost) {
+    if (!lost.isEmpty()) {
+      // A large swarm has thousands of IPsec states, so each kind is named only once.
+      List<String> parts =
+          lost.stream()
+              .map(each -> each.place().replaceFirst("^(IPsec \\w+) .*", "$1"))
+              .distinct()
+              .toList();
+      log.warn(
+          "the node has restored these missing parts of the host's network configuration: {}{}",
+          String.join(", ", parts.subList(0, Math.min(parts.size(), MAX_LOGGED_PARTS))),
+          parts.size() > MAX_LOGGED_PARTS ? ", and others" : "");
+    }
   }
 
   /**

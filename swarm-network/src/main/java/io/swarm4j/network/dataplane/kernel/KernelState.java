@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes everything that the swarm configures in a node's kernel: devices, routes,
- * nftables tables, iptables rules and IPsec. All methods block, and this class is not thread-safe.
+ * nftables tables, iptables rules, traffic control filters and IPsec. All methods block, and this
+ * class is not thread-safe.
  */
 final class KernelState {
   private static final Logger log = LoggerFactory.getLogger(KernelState.class);
@@ -24,6 +25,7 @@ final class KernelState {
   private final IngressLinks links;
   private final NftChanges session;
   private final Ipsec ipsec;
+  private final Gates gates;
   private final HostFirewall firewall;
   private final HostRouting routing;
 
@@ -31,6 +33,12 @@ final class KernelState {
   private Ip local;
   private int probes;
   private int idleRounds;
+
+  /**
+   * The configuration from which IPsec was last set up. It is newer than the applied configuration
+   * while a later step keeps failing, and a repair must not go back to older keys then.
+   */
+  private KernelConfig keyed = KernelConfig.empty(0);
 
   /** Whether the kernel supports the nftables features that {@link StaleFlows} needs. */
   private boolean movesFlows;
@@ -45,6 +53,7 @@ final class KernelState {
     this.links = new IngressLinks(host, devices);
     this.session = commands.nft(namespace);
     this.ipsec = new Ipsec(namespace, commands);
+    this.gates = new Gates(host);
     this.firewall = new HostFirewall(host);
     this.routing = new HostRouting(host);
   }
@@ -78,12 +87,19 @@ final class KernelState {
    * before.
    */
   void replace(KernelConfig config) {
-    ipsec.replace(encryption(config), EncryptionTable.of(config, port(config)));
+    keyed = config;
+    EncryptionTable encrypted = EncryptionTable.of(config, port(config));
+    if (!encrypted.networks().isEmpty()) {
+      ipsec.replace(encryption(config), encrypted);
+    }
     IsolationTable isolation = isolation(config);
     if (!isolation.isEmpty()) {
       host.nft(isolation.create());
     }
-    devices.replace(config.overlays(), port(config));
+    devices.replace(config.overlays(), port(config), () -> gates.replace(config));
+    if (encrypted.networks().isEmpty()) {
+      ipsec.remove();
+    }
     if (isolation.isEmpty()) {
       removeIsolation();
     }
@@ -146,7 +162,8 @@ final class KernelState {
    * Returns the reason why this host cannot encrypt overlay networks, or an empty string if it can.
    */
   String noEncryption() {
-    return ipsec.checkSupport();
+    String lack = ipsec.checkSupport();
+    return lack.isEmpty() ? gates.checkSupport() : lack;
   }
 
   /**
@@ -164,14 +181,34 @@ final class KernelState {
     }
   }
 
-  /**
-   * Returns whether the host still has the nftables tables that {@link #replace} created. The IPv4
-   * NAT table is always checked. The isolation table is checked only if the configuration needs it.
-   */
-  boolean hasTables(KernelConfig inForce) {
-    List<String> tables = host.run("nft", "list", "tables").lines().map(String::strip).toList();
-    return tables.contains("table " + Family.V4.table())
-        && (isolation(inForce).isEmpty() || tables.contains("table inet " + IsolationTable.NAME));
+  /** Returns the parts of the host's tables for NAT and isolation, and the gates, that are lost. */
+  List<Difference> lostRules(KernelConfig inForce) {
+    List<Difference> lost = new ArrayList<>(MissingRules.find(host, hostTables(inForce)));
+    lost.addAll(gates.differences(inForce));
+    return lost;
+  }
+
+  private List<String> hostTables(KernelConfig config) {
+    List<String> commands = new ArrayList<>(NatTable.ofHost(config).create(true));
+    NatTable ipv6 = NatTable.ofHostIpv6(config);
+    if (!ipv6.isEmpty()) {
+      commands.addAll(ipv6.create(true));
+    }
+    if (!isolation(config).isEmpty()) {
+      commands.addAll(isolation(config).create());
+    }
+    return commands;
+  }
+
+  /** Restores the IPsec states, policies and rules, and returns those that were lost. */
+  List<Difference> restoreEncryption() {
+    Encryption wanted = encryption(keyed);
+    EncryptionTable table = EncryptionTable.of(keyed, port(keyed));
+    List<Difference> lost = ipsec.differences(wanted, table);
+    if (!lost.isEmpty()) {
+      ipsec.replace(wanted, table);
+    }
+    return lost;
   }
 
   /**
@@ -222,6 +259,7 @@ final class KernelState {
    */
   void change(KernelConfig before, KernelConfig after) {
     idleRounds = 0;
+    keyed = after;
     Encryption last = encryption(before);
     Encryption next = encryption(after);
     EncryptionTable table = EncryptionTable.of(before, port(before));
@@ -234,7 +272,8 @@ final class KernelState {
     change(isolation(before), both);
     // Changes the devices before the NAT rules. Traffic to removed endpoints then stops before the
     // NAT rules begin to send traffic to new endpoints.
-    devices.change(before.overlays(), after.overlays(), port(after));
+    devices.change(
+        before.overlays(), after.overlays(), port(after), () -> gates.change(before, after));
     routing.change(before.overlays(), after.overlays());
     NatTable old = NatTable.ofHost(before.without(after));
     NatTable fresh = NatTable.ofHost(after.without(before));
@@ -282,6 +321,8 @@ final class KernelState {
     found.addAll(ipsec.differences(encryption(config), EncryptionTable.of(config, port(config))));
     Differences.add("nftables of the host", host, NatTable.ofHost(config), found);
     found.addAll(isolation(config).differences(host));
+    found.addAll(MissingRules.inChains(host, hostTables(config)));
+    found.addAll(gates.differences(config));
     found.addAll(links.differences(config.isolation()));
     found.addAll(firewall.differences());
     found.addAll(routing.differences(config.overlays()));
@@ -295,10 +336,11 @@ final class KernelState {
    */
   void remove() {
     firewall.close();
+    devices.removeAll(); // The traffic must end before the rules that protect it.
     ipsec.remove();
+    gates.remove();
     host.nft(Family.V4.removal());
     removeIpv6();
-    devices.removeAll();
     removeIsolation();
     routing.remove();
   }

@@ -166,12 +166,20 @@ record NatTable(
    */
   private static final String WITHIN = "within";
 
+  /** The name of the set of the bridges of tenants' networks. */
+  private static final String TENANTS = "tenants";
+
+  /** The rule that drops a tenant's packet if {@link IsolationTable} has not checked it. */
+  private static final String UNCHECKED =
+      "meta mark & " + Gate.TENANT_BIT + " != 0 iifname @" + TENANTS + " drop";
+
   /**
    * The forwarding rules that isolate overlay networks from each other, and from machines that have
    * a route to their subnets. Replies and traffic to published ports are let in.
    */
   private static final List<String> ISOLATION =
       List.of(
+          UNCHECKED,
           "oifname != \"s4jb*\" accept",
           "iifname . oifname @" + WITHIN + " accept",
           "ct state established,related accept",
@@ -293,6 +301,7 @@ record NatTable(
     for (Overlay overlay : config.overlays()) {
       found.addOverlay(overlay, overlay.subnet(), overlay.address());
     }
+    config.isolation().overlays().forEach(found::addTenant);
     config.called().forEach(found::addCalled);
     return found.table();
   }
@@ -306,6 +315,9 @@ record NatTable(
     for (Overlay overlay : config.overlays()) {
       if (overlay.ipv6() != null) {
         found.addOverlay(overlay, overlay.ipv6(), overlay.ipv6().address());
+        if (config.isolation().overlays().contains(overlay.vni())) {
+          found.addTenant(overlay.vni());
+        }
       }
     }
     config.called().forEach(found::addCalled);
@@ -405,6 +417,10 @@ record NatTable(
       }
     }
 
+    void addTenant(int vni) {
+      put(TENANTS, "\"s4jb" + vni + "\"", "");
+    }
+
     void addOverlay(Overlay overlay, Subnet subnet, Ip own) {
       put(GATEWAYS, own.toString(), "");
       put(SUBNETS, subnet.first() + "/" + subnet.prefix(), "");
@@ -479,6 +495,8 @@ record NatTable(
         family.addNat("leaving", "postrouting", 100 + LATER, List.of(family.word + LEAVES)));
     commands.addAll(Steering.create(family));
     add("set", WITHIN, " { type ifname . ifname; }", commands);
+    add("set", TENANTS, " { type ifname; }", commands);
+    commands.addAll(family.addFilter("unchecked", "input", 0, List.of(UNCHECKED)));
     commands.addAll(family.addFilter("isolate", "forward", 0, ISOLATION));
   }
 

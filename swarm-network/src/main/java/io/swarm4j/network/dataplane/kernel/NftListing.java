@@ -41,6 +41,22 @@ final class NftListing {
     return found;
   }
 
+  /** Returns the number of rules in each chain of a listing that has any. */
+  static Map<String, Integer> countRules(String listing) {
+    Map<String, Integer> counts = new TreeMap<>();
+    String chain = "";
+    for (String line : listing.lines().map(String::strip).toList()) {
+      if (line.startsWith("chain ")) {
+        chain = line.split(" ", 3)[1];
+      } else if (line.equals("}")) {
+        chain = "";
+      } else if (!chain.isEmpty() && !line.startsWith("type ")) {
+        counts.merge(chain, 1, Integer::sum);
+      }
+    }
+    return counts;
+  }
+
   private static void add(String content, String set, Map<String, Map<String, String>> found) {
     for (String element : content.split(",")) {
       String text = element.strip();

@@ -20,7 +20,7 @@ import java.util.List;
  */
 final class Steering {
   /**
-   * The only bit that the swarm sets in netfilter's packet marks and connection marks.
+   * The bit of netfilter's packet marks and connection marks that steers packets.
    *
    * <p>In a packet mark, the bit causes the packet to be routed into an overlay network. In a
    * connection mark, it identifies a client that is outside the overlay networks, but whose address
@@ -79,9 +79,16 @@ final class Steering {
     commands.addAll(
         family.addChain("route", "steer_output", "output", AFTER_NAT, List.of(call, inward)));
     // Clears the packet mark that routes a packet into an overlay network. The VXLAN packet that
-    // encapsulates the packet would otherwise inherit the mark.
-    String unmark = "oifname \"s4jb*\" meta mark set meta mark & 0xffffdfff";
-    commands.addAll(family.addFilter("unmark", "postrouting", 0, List.of(unmark)));
+    // encapsulates the packet would otherwise inherit the mark. A frame of an encrypted network
+    // must keep its mark, and passes this hook if the host filters bridged traffic.
+    String unmark =
+        "oifname \"s4jb*\" meta mark != "
+            + Encryption.MARK
+            + " meta mark set meta mark & 0xffffdfff accept";
+    // If the routes to the overlays are lost, their packets must not follow the default route.
+    String astray = " " + to + SUBNETS + " oifname != \"s4jb*\" oifname != \"lo\" drop";
+    List<String> leaving = List.of(unmark, MARKED + astray, from + GATEWAYS + astray);
+    commands.addAll(family.addFilter("unmark", "postrouting", 0, leaving));
     return commands;
   }
 

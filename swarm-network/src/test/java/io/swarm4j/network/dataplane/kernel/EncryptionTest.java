@@ -136,13 +136,26 @@ class EncryptionTest {
     EncryptionTable marks = EncryptionTable.of(encrypted, PORT);
     ipsec.begin(at(A, plain), at(A, encrypted), none, marks);
     assertThat(told.get(told.size() - 1))
-        .contains("elements = { 0x1001 }", "meta ipsec missing drop", "meta mark set 0x0053344a");
+        .contains("networks { 0x1001 }", "meta ipsec missing drop", "meta mark set 0x0053344a");
     told.clear();
     ipsec.begin(at(A, encrypted), at(A, plain), marks, none);
     assertThat(told).isEmpty();
     ipsec.end(at(A, encrypted), at(A, plain), marks, none);
     assertThat(told.get(0)).contains("delete table ip swarm4j_esp").doesNotContain("0x1001");
     assertThat(told.get(1)).contains("xfrm policy delete", "xfrm state delete");
+  }
+
+  @Test
+  void aNodeThatStartsWithoutPeersStillMarksThePacketsOfItsEncryptedNetworks() {
+    KernelConfig alone = config(true, keys(1, 1));
+
+    ipsec.replace(at(A, alone), EncryptionTable.of(alone, PORT));
+
+    assertThat(told)
+        .filteredOn(line -> line.startsWith("nft"))
+        .last()
+        .asString()
+        .contains("networks { 0x1001 }");
   }
 
   /** Adds a security association to the fake kernel's listing, in the format of iproute2 6.15. */

@@ -186,6 +186,24 @@ class HostRoutingTest {
   }
 
   @Test
+  void packetsForTasksDoNotFollowTheDefaultRouteWhenTheirRoutesAreLost() {
+    hosts.answerDatagrams("ext");
+    sh("ext", "ip route add " + NODE1 + " via 10.77.0.1");
+    sh(
+        "ext",
+        "nft 'table ip seen { chain in { type filter hook prerouting priority 0; ip daddr "
+            + B
+            + " counter; }; }'");
+    sh("h1", "ip route flush table 5344");
+
+    assertThat(hosts.send("a", "10.77.0.1", 9000, 2)).isEmpty();
+    sh("h1", "! busybox ping -c 1 -W 1 -I " + NODE1 + " " + B);
+
+    assertThat(sh("ext", "nft list table ip seen")).contains("packets 0 ");
+    assertThat(hosts.get("h1", B, 80)).isEqualTo("ext");
+  }
+
+  @Test
   void theOperatorsTranslationsComeFirst() {
     sh(
         "h1",

@@ -97,7 +97,7 @@ class IpsecTest {
       hosts.run("h1", "nft", "delete", "element", "ip", "swarm4j_esp", "networks", "{ 0x1002 }");
       assertThat(ipsec.differences(intended, marks))
           .extracting(Difference::place)
-          .containsExactly("IPsec policy 0x00abcdef", "IPsec mark of network 0x1002");
+          .containsExactly("IPsec policy 0x00abcdef", "nftables set ip swarm4j_esp networks");
 
       ipsec.begin(Encryption.NONE, intended, none, marks);
       ipsec.remove();

@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +49,10 @@ class KernelIsolationTest {
   private record Member(String name, int host, int network, int number) {
     Ip own() {
       return Ip.v4(10, 0, network, number);
+    }
+
+    Ip ipv6() {
+      return Ip.parse("fd00:" + network + "::" + number);
     }
 
     Ip onIngress() {
@@ -79,6 +85,7 @@ class KernelIsolationTest {
       String bridge = "s4jb" + vni(task.network());
       Ip gateway = gateway(task.network(), task.host());
       hosts.task(task.name(), "h" + task.host(), bridge, task.own(), gateway);
+      hosts.giveIpv6(task.name(), task.ipv6(), ipv6Gateway(task.network(), task.host()));
     }
     for (String machine : List.of("h1", "h2", "ext")) {
       hosts.serve(machine);
@@ -112,6 +119,10 @@ class KernelIsolationTest {
     return Ip.v4(10, 0, network, 100 + host);
   }
 
+  private static Ip ipv6Gateway(int network, int host) {
+    return Ip.parse("fd00:" + network + "::10" + host);
+  }
+
   private void apply(long revision, List<Ip> routers) throws Exception {
     for (int host = 1; host <= 2; host++) {
       done(planes.get(host - 1).apply(config(revision, host, MEMBERS, routers)));
@@ -141,7 +152,14 @@ class KernelIsolationTest {
         }
       }
       Subnet subnet = new Subnet(Ip.v4(10, 0, network, 0), 24);
-      overlays.add(new Overlay(vni(network), subnet, gateway(network, host), remotes));
+      overlays.add(
+          new Overlay(
+              vni(network),
+              subnet,
+              gateway(network, host),
+              new Subnet(ipv6Gateway(network, host), 64),
+              remotes,
+              false));
     }
     List<LocalTask> tasks = new ArrayList<>();
     Map<NetworkNamespace, Ip> links = new HashMap<>();
@@ -230,6 +248,90 @@ class KernelIsolationTest {
     assertThat(hosts.send("a1", OUTSIDE, 4789, 3)).as("the port of overlays").isEmpty();
 
     rulesComeBackAndFollowRouters();
+  }
+
+  /** The plane does nothing until it is called, like a node whose process is not running. */
+  @Test
+  void tenantsAndOverlaysStayIsolatedWhileRulesAreLostAndEachLossIsRepaired() throws Exception {
+    KernelPlane plane = planes.get(0);
+    hosts.run("h1", "sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/all/forwarding");
+    hosts.run("ext", "ip", "route", "add", "10.0.0.0/16", "via", Hosts.address(1).toString());
+    hosts.answerDatagrams("h1", 53);
+    assertThat(hosts.send("a1", gateway(ACME, 1), 53, 100)).isEqualTo("h1");
+    assertThat(hosts.get("h1", A1.ipv6(), 80)).isEqualTo("a1");
+    for (String loss :
+        List.of(
+            "nft flush ruleset",
+            "nft flush ruleset inet",
+            "nft flush ruleset bridge",
+            "nft delete table ip swarm4j",
+            "nft delete table ip6 swarm4j",
+            "nft flush table ip swarm4j",
+            "nft flush table inet swarm4j_scopes",
+            "nft flush chain ip swarm4j isolate",
+            "nft flush chain inet swarm4j_scopes calls",
+            "nft flush chain inet swarm4j_scopes entering",
+            "nft flush chain inet swarm4j_scopes leaving",
+            "nft flush set inet swarm4j_scopes bridges",
+            "old=$(nft list table inet swarm4j_scopes | sed s/s4jb4098/s4jb5000/); nft delete table inet swarm4j_scopes; echo \"$old\" | nft -f -",
+            "tc qdisc delete dev s4jb4098 clsact",
+            "while ip rule delete table 5344; do :; done",
+            "ip rule delete table 5345",
+            "ip route flush table 5344",
+            "ip route flush table 5345",
+            "ip route add 10.0.2.0/24 dev s4jb4099 proto kernel")) {
+      hosts.run("h1", "sh", "-ec", loss);
+
+      assertThat(receiversOfForbiddenDatagrams()).as(loss).isEmpty();
+      assertThat(done(plane.restoreIfFlushed())).as(loss).isTrue();
+      assertThat(done(plane.restoreIfFlushed())).as(loss).isFalse();
+      assertThat(hosts.get("a1", OUTSIDE, 80)).as(loss).isEqualTo("ext");
+    }
+    assertThat(done(plane.diagnose(false))).isEmpty();
+
+    hosts.run(
+        "h1",
+        "sh",
+        "-ec",
+        "nft flush ruleset; tc qdisc delete dev s4jb4098 clsact; ip rule add table 5344");
+    assertThat(receiversOfForbiddenDatagrams())
+        .as("without any protection")
+        .contains("h1", "g1", "plain", "ext");
+  }
+
+  /**
+   * Sends datagrams across each boundary, and returns who has ever received a datagram at a closed
+   * port. Unlike a connection, this also reveals a path that is open in only one direction.
+   */
+  private List<String> receiversOfForbiddenDatagrams() {
+    sendDatagrams(
+        "a1",
+        9,
+        G1.own(),
+        G1.ipv6(),
+        G2.own(),
+        PLAIN.own(),
+        PLAIN.ipv6(),
+        Hosts.address(1),
+        Hosts.address(2),
+        gateway(ACME, 1),
+        ipv6Gateway(ACME, 1));
+    sendDatagrams("a1", 4789, OUTSIDE);
+    sendDatagrams("plain", 9, G1.own(), G1.ipv6(), G1.onIngress(), G2.own());
+    sendDatagrams("ext", 9, G1.own(), PLAIN.own());
+    assertThat(hosts.get("a1", A2.own(), 80)).as("the tenant's own network").isEqualTo("a2");
+    String noPorts = "/^Udp: [0-9]/ { n += $3 } /^Udp6NoPorts/ { n += $2 } END { printf n }";
+    return Stream.of("h1", "h2", "g1", "g2", "plain", "ext")
+        .filter(
+            name ->
+                !hosts.run(name, "awk", noPorts, "/proc/net/snmp", "/proc/net/snmp6").equals("0"))
+        .toList();
+  }
+
+  private void sendDatagrams(String from, int port, Object... addresses) {
+    String all = Stream.of(addresses).map(Object::toString).collect(Collectors.joining(" "));
+    hosts.run(
+        from, "bash", "-c", "for at in $0; do echo > /dev/udp/$at/$1 || :; done", all, "" + port);
   }
 
   private void rulesComeBackAndFollowRouters() throws Exception {

@@ -1,6 +1,7 @@
 package io.swarm4j.network.dataplane.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.EndpointSpec;
@@ -9,6 +10,8 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.OverlayKey;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.model.PortSpec.PublishMode;
@@ -23,12 +26,15 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests how one node's data plane follows changes in the swarm, using a fake kernel that records
@@ -45,6 +51,7 @@ class KernelNodeTest {
   private final Node self = swarm.node("m1", "10.77.0.1");
   private final Service web = swarm.service(AllocatorFixture.spec("web", "backend"));
   private KernelNode node;
+  private String refused = "";
   private String interfaces = "2: eth0 inet 10.77.0.1/24 brd 10.77.0.255 scope global eth0";
 
   @BeforeEach
@@ -58,6 +65,9 @@ class KernelNodeTest {
 
   private String answer(List<String> command, String input) {
     String line = String.join(" ", command);
+    if (!refused.isEmpty() && (line + " " + input).contains(refused)) {
+      throw new KernelException("Operation not supported");
+    }
     told.add(line + " " + input);
     return line.contains(" addr show") ? interfaces : "";
   }
@@ -122,6 +132,36 @@ class KernelNodeTest {
         .as("a change takes no address from the node")
         .extracting(Attachment::address)
         .contains(overlay.address(), overlay.ipv6().address());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "xfrm, CONFIG_INET_ESP",
+    "table bridge, CONFIG_NF_TABLES_BRIDGE",
+    "'tc ', CONFIG_NET_CLS_BPF"
+  })
+  void onlyTasksOfEncryptedNetworksAreRefusedWhileTheHostLacksAFeature(
+      String command, String feature) {
+    refused = command;
+    Network secret =
+        swarm.network(NetworkSpecBuilder.builder().name("secret").encrypted(true).build());
+    List<OverlayKey> keys = List.of(new OverlayKey(1, Payload.of("key"), Instant.EPOCH));
+    swarm.run(tx -> tx.put(tx.cluster().withOverlayKeys(keys)));
+    Service db = swarm.service(AllocatorFixture.spec("db", "secret"));
+    Task encrypted = swarm.reach(swarm.task(db, 1), TaskState.ASSIGNED);
+    Task plain = swarm.reach(swarm.task(web, 1), TaskState.ASSIGNED);
+    String device = "link add s4jx" + swarm.view().network(secret.id()).vni();
+    follow();
+
+    assertThatThrownBy(() -> ready(encrypted).getNow(null))
+        .hasMessageContainingAll("network secret", feature, "Operation not supported");
+    assertThat(ready(plain).getNow(null)).containsOnlyKeys(network.id());
+    assertThat(told).noneMatch(line -> line.contains(device));
+
+    refused = "";
+    time.advance(Duration.ofMinutes(1));
+    assertThat(ready(encrypted).getNow(null)).containsKey(secret.id());
+    assertThat(told).anyMatch(line -> line.contains(device));
   }
 
   @Test

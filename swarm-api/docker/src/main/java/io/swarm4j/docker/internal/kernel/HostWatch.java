@@ -2,6 +2,7 @@ package io.swarm4j.docker.internal.kernel;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.kernel.KernelException;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
@@ -19,15 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches for changes that other programs make to the firewall rules, routes and addresses of a
- * node's host. It restores the swarm's own rules when they are removed, and keeps {@link
- * HostSubnets} up to date. This class is thread-safe.
+ * Watches for changes that other programs make to the firewall rules, IPsec settings, routes and
+ * addresses of a node's host. It restores the swarm's own rules when they are removed, and keeps
+ * {@link HostSubnets} up to date. This class is thread-safe.
  */
 final class HostWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
   private static final Duration RULES_PERIOD = Duration.ofSeconds(5);
   private static final Duration ROUTES_PERIOD = Duration.ofSeconds(2);
   private static final Path LEGACY_TABLES = Path.of("/proc/thread-self/net/ip_tables_names");
+  private static final NetworkSpec ENCRYPTED = NetworkSpec.overlay("probe").withEncrypted(true);
 
   private final NetworkNamespace host;
   private final KernelPlane plane;
@@ -36,9 +38,11 @@ final class HostWatch implements AutoCloseable {
   private final Loop loop;
   private final KernelMonitor nft;
   private final KernelMonitor ip;
+  private final KernelMonitor ipsec;
   private final HostCheckTimer rules;
   private final HostCheckTimer routes;
   private volatile int routeCount;
+  private boolean watchesIpsec;
 
   /**
    * Creates the watch, and blocks while it reads the host's routes and addresses for the first
@@ -64,6 +68,7 @@ final class HostWatch implements AutoCloseable {
     loop.execute(enter);
     nft = KernelMonitor.ofRules(host, time, name, loop);
     ip = KernelMonitor.ofRoutes(host, time, name, loop);
+    ipsec = KernelMonitor.ofIpsec(host, time, name, loop);
     rules =
         new HostCheckTimer(
             loop, () -> RULES_PERIOD, this::isNotifiedOfRuleChanges, this::restoreRules);
@@ -100,7 +105,14 @@ final class HostWatch implements AutoCloseable {
   }
 
   private boolean isNotifiedOfRuleChanges() {
-    return nft.isListening() && ip.isListening() && !usesLegacyIptables();
+    return nft.isListening()
+        && ip.isListening()
+        && (ipsec.isListening() || !canEncrypt())
+        && !usesLegacyIptables();
+  }
+
+  private boolean canEncrypt() {
+    return plane.unsupported(ENCRYPTED).isEmpty();
   }
 
   /**
@@ -117,6 +129,10 @@ final class HostWatch implements AutoCloseable {
   }
 
   private CompletionStage<?> restoreRules() {
+    if (!watchesIpsec && canEncrypt()) {
+      watchesIpsec = true;
+      ipsec.start(rules::changed);
+    }
     return plane
         .restoreIfFlushed()
         .whenComplete(
@@ -150,6 +166,7 @@ final class HostWatch implements AutoCloseable {
   public void close() {
     nft.close();
     ip.close();
+    ipsec.close();
     loop.close();
   }
 }

@@ -53,6 +53,9 @@ final class KernelMonitor implements AutoCloseable {
    */
   static final Pattern IGNORED_ROUTES = Pattern.compile(".*\\bveth[0-9a-f]{7}\\b");
 
+  /** Matches a new IPsec state or policy. Other changes begin with a verb, such as "Deleted". */
+  private static final Pattern ADDED_IPSEC = Pattern.compile("src ");
+
   private final List<String> command;
   private final Pattern ignored;
   private final Time time;
@@ -98,6 +101,12 @@ final class KernelMonitor implements AutoCloseable {
   static KernelMonitor ofRoutes(NetworkNamespace host, Time time, String name, Loop loop) {
     List<String> command = in(host, "ip -o monitor link address route rule");
     return new KernelMonitor(command, IGNORED_ROUTES, time, name + "-ip", loop);
+  }
+
+  /** Returns a monitor for the removal of IPsec states and policies. It prints no keys. */
+  static KernelMonitor ofIpsec(NetworkNamespace host, Time time, String name, Loop loop) {
+    List<String> command = in(host, "ip -o xfrm monitor nokeys SA policy");
+    return new KernelMonitor(command, ADDED_IPSEC, time, name + "-ipsec", loop);
   }
 
   private static List<String> in(NetworkNamespace host, String program) {
