@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.Swarm;
+import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeRole;
 import io.swarm4j.model.Service;
@@ -128,6 +129,48 @@ class SettingWarningsTest {
 
       assertThat(answer.status()).isEqualTo(201);
       assertThat(answer.json().toString().contains(label + " has no effect")).isEqualTo(warns);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', true, false, ingress, true",
+    "acme, true, false, ingress, true",
+    "'', false, false, ingress, false",
+    "'', true, true, ingress, false",
+    "'', true, false, host, false"
+  })
+  void warnsIfOnlyThePublishedPortsOfAServiceAreUnencrypted(
+      String scope, boolean allEncrypted, boolean encryptedIngress, String mode, boolean warns) {
+    try (Swarm swarm = start("10.0.0.1");
+        EngineApi api =
+            EngineApi.of(swarm, "m1")
+                .openTcp(TenantFixture.ANY_PORT)
+                .tokens(token -> Optional.of(new Caller("ann", scope, ScopeRole.DEPLOY)))
+                .start()) {
+      swarm.scopes().create("acme", ScopeQuota.NONE);
+      if (encryptedIngress) {
+        swarm.networks().remove("ingress");
+        swarm
+            .networks()
+            .create(NetworkSpec.overlay("ingress").withIngress(true).withEncrypted(true));
+      }
+      Swarm own = scope.isEmpty() ? swarm : swarm.scopes().open(scope);
+      own.networks().create(NetworkSpec.overlay("first").withEncrypted(true));
+      own.networks().create(NetworkSpec.overlay("second").withEncrypted(allEncrypted));
+      String json =
+          """
+          {"Name": "db", "EndpointSpec": {"Ports": [{"TargetPort": 80, "PublishMode": "MODE"}]},
+           "TaskTemplate": {"ContainerSpec": {"Image": "app"},
+                            "Networks": [{"Target": "first"}, {"Target": "second"}]}}"""
+              .replace("MODE", mode);
+
+      Requests.Answer answer =
+          new Requests(api.hosts().get(0))
+              .send("POST", "/services/create", json, "Authorization", "Bearer ann");
+
+      assertThat(answer.status()).as("%s", answer.json()).isEqualTo(201);
+      assertThat(answer.json().toString().contains("--opt encrypted")).isEqualTo(warns);
     }
   }
 

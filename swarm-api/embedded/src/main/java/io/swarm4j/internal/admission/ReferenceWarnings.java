@@ -109,7 +109,27 @@ public final class ReferenceWarnings {
                 + " has no effect in the kernel's data plane; remove it, or put a proxy in front of the service");
       }
     }
+    if (publishesUnencrypted(state, spec)) {
+      warnings.add(
+          spec.name()
+              + ": the service has only encrypted networks, but its published ports cross the ingress network, which is not encrypted; publish them in host mode, or have the ingress network created again with --opt encrypted (see docs/kernel-data-plane.md#what-is-not-encrypted)");
+    }
     return warnings;
+  }
+
+  /** Checks whether the ingress network is the only unencrypted network that a service uses. */
+  private static boolean publishesUnencrypted(State state, ServiceSpec spec) {
+    if (!NetworkLookup.publishesIngress(spec) || spec.task().networks().isEmpty()) {
+      return false;
+    }
+    for (NetworkAttachmentSpec wish : spec.task().networks()) {
+      Network network = NetworkLookup.find(state, wish.network());
+      if (network == null || !network.spec().encrypted()) {
+        return false;
+      }
+    }
+    Network ingress = NetworkLookup.ingress(Confinement.whole(state));
+    return ingress != null && !ingress.spec().encrypted() && usesKernelDataPlane(state);
   }
 
   /**
