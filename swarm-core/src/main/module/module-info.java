@@ -93,6 +93,7 @@ module io.swarm4j.core {
       io.swarm4j.server;
   exports io.swarm4j.volume.internal to
       io.swarm4j,
+      io.swarm4j.docker,
       io.swarm4j.engine,
       io.swarm4j.node,
       io.swarm4j.scheduler;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.Container;
+import io.swarm4j.agent.internal.MarkedProcesses;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
@@ -132,10 +133,41 @@ class SharedVolumesTest {
 
     runtime = newRuntime();
     Container adopted = runtime.recover().toCompletableFuture().get().get(0);
-    ((TaskLease.Guarded) adopted)
-        .runUnder(new TaskLease(clock, MonotonicTime.now(clock).plus(Duration.ofSeconds(1))));
+    expireSoon(adopted);
 
     assertThat(adopted.exit().toCompletableFuture().get().code()).isEqualTo(137);
+  }
+
+  @Test
+  void aKilledWriterOfADiskEndsOnlyWhenItsEngineHasUnmountedTheDisk() throws Exception {
+    Files.createFile(folder.resolve("data"));
+    // The engine mounts and unmounts a tmpfs volume in the same way as a disk.
+    Container onDisk =
+        prepare(
+            Mount.volume("disk", "/data")
+                .withDriverOptions(Map.of("type", "tmpfs", "device", "tmpfs")));
+    Container onFolder = prepare(Mount.bind(folder.toString(), "/data"));
+    ProcessHandle writer =
+        ProcessHandle.of(onDisk.start().toCompletableFuture().get().pid()).orElseThrow();
+    onFolder.start().toCompletableFuture().get();
+
+    HOSTS.engine(host, DockerHosts.EngineAction.FREEZE);
+    try {
+      expireSoon(onDisk);
+      Polling.until("the kill", () -> !MarkedProcesses.isAlive(writer));
+      expireSoon(onFolder);
+
+      assertThat(onFolder.exit().toCompletableFuture().get().code()).isEqualTo(137);
+      assertThat(onDisk.exit().toCompletableFuture()).isNotDone();
+    } finally {
+      HOSTS.engine(host, DockerHosts.EngineAction.THAW);
+    }
+    assertThat(onDisk.exit().toCompletableFuture().get().code()).isEqualTo(137);
+  }
+
+  private void expireSoon(Container container) {
+    ((TaskLease.Guarded) container)
+        .runUnder(new TaskLease(clock, MonotonicTime.now(clock).plus(Duration.ofSeconds(1))));
   }
 
   @Test

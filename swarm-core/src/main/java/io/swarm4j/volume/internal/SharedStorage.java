@@ -75,8 +75,12 @@ public record SharedStorage(List<String> written, List<String> exclusive) {
 
   /** Checks whether the options of a volume name a network file system. */
   public static boolean isNetworkVolume(Mount mount) {
-    String type = mount.driverOptions().get("type");
-    return type != null && NETWORK_TYPE.matcher(type).matches();
+    return isNetworkType(mount.driverOptions().getOrDefault("type", ""));
+  }
+
+  /** Checks whether the option {@code type} of a volume names a network file system. */
+  public static boolean isNetworkType(String type) {
+    return NETWORK_TYPE.matcher(type).matches();
   }
 
   /** Returns the places of a mount, with the placeholders for the service and the slot expanded. */

@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.server;
 
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectVolumeResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.swarm4j.agent.TaskContext;
@@ -10,6 +11,7 @@ import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.volume.internal.SharedStorage;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,35 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required) 
     } else if (!MarkedProcesses.read(pid, "cmdline").isEmpty()) { // Otherwise it has exited.
       guard.unavailable("the container's control group is not named after the container", required);
     }
+  }
+
+  /**
+   * Checks whether the engine may have mounted a disk for the container. Such a disk stays mounted
+   * after the container's processes have died, and a second mount on another node would corrupt it.
+   * The volume of a plugin may be a disk, and so may any volume if the engine does not answer.
+   */
+  boolean mayMountDisk(String container) {
+    try {
+      return tools.onEngine().inspect(container).getMounts().stream()
+          .map(InspectContainerResponse.Mount::getName)
+          .filter(name -> name != null && !name.isEmpty())
+          .map(name -> tools.engine().calls().inspectVolumeCmd(name).exec())
+          .anyMatch(ContainerFence::mayBeDisk);
+    } catch (RuntimeException unknown) {
+      return true;
+    }
+  }
+
+  private static boolean mayBeDisk(InspectVolumeResponse volume) {
+    Map<String, String> options = Objects.requireNonNullElse(volume.getOptions(), Map.of());
+    return !"local".equals(volume.getDriver())
+        || (options.containsKey("device")
+            && !isBind(options)
+            && !SharedStorage.isNetworkType(options.getOrDefault("type", "")));
+  }
+
+  private static boolean isBind(Map<String, String> options) {
+    return options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?");
   }
 
   /** Fails a single writer if storage that its service has used is not mounted on this node. */
@@ -79,8 +110,6 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required) 
         return volume.getMountpoint();
       }
     }
-    return options.getOrDefault("o", "").matches("(.*,)?r?bind(,.*)?")
-        ? options.get("device")
-        : null;
+    return isBind(options) ? options.get("device") : null;
   }
 }

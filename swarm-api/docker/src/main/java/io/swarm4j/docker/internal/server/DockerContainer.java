@@ -90,6 +90,10 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
   private final @Nullable TaskContext context;
   private final AtomicInteger pendingInspections = new AtomicInteger();
   private final EngineHealth health = new EngineHealth();
+
+  /** Whether only the engine can report the task's end, because it must unmount a disk first. */
+  private volatile boolean awaitsUnmount;
+
   private final AtomicBoolean awaitsHealth = new AtomicBoolean();
   private volatile @Nullable String id;
   private volatile @Nullable AutoCloseable pull;
@@ -214,9 +218,12 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
       start()
           .thenAcceptAsync(
               status -> {
+                // An adopted container does not show whether it is a single writer.
+                awaitsUnmount = true;
                 fence.arm(status.id());
                 fence.started(status.id(), status.pid());
                 exit().thenRun(leaseGuard::dismiss);
+                awaitsUnmount = fence.mayMountDisk(status.id());
               },
               tools.work());
     } else {
@@ -226,7 +233,7 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
 
   /** Ends the task without the engine, because the kernel shows that its processes are gone. */
   private void killedByGuard() {
-    if (lifecycle.exit()) {
+    if (!awaitsUnmount && lifecycle.exit()) {
       server.cleanup().ended(task());
       hasEnded(new Exit(KILLED, false, "the lease of its node has expired"));
     }
@@ -340,6 +347,7 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
   }
 
   private ContainerStatus startContainer() throws InterruptedException {
+    awaitsUnmount = fence.required() && fence.mayMountDisk(containerId());
     fence.arm(containerId());
     InspectContainerResponse found;
     try {
