@@ -5,6 +5,7 @@ confirmed row to FOLDER/ledger. Also asks the kernel which containers of the con
 appends each set of simultaneous containers to FOLDER/overlaps.
 """
 
+import io
 import itertools
 import re
 import socket
@@ -23,7 +24,7 @@ overlaps = open(f"{folder}/overlaps", "ab", buffering=0)
 ids = itertools.count(1)
 
 
-def exchange(stream, kind, body):
+def exchange(stream: io.BufferedIOBase, kind: bytes, body: bytes) -> str:
     """Sends a message, waits until the server is ready again, and returns the selected value."""
     stream.write(kind + struct.pack("!i", len(body) + 4) + body)
     stream.flush()
@@ -38,7 +39,7 @@ def exchange(stream, kind, body):
     return value
 
 
-def insert(host, address):
+def insert(host: int, address: str) -> None:
     while True:
         try:
             with socket.create_connection((address, 5432), 10) as line:
@@ -53,14 +54,17 @@ def insert(host, address):
             time.sleep(0.2)
 
 
-def runs(container):
-    """A killed process may still wait for unreachable storage, but never runs its code again."""
+def runs(container: Path) -> bool:
+    """Checks whether a container has a process that has not been killed.
+
+    A killed process may still wait for unreachable storage, but never runs its code again.
+    """
     try:
         statuses = (
             Path(f"/proc/{pid}/status").read_text() for pid in container.read_text().split()
         )
         return any(
-            not int(re.search(r"ShdPnd:\t(\w+)", text)[1], 16) & SIGKILL for text in statuses
+            not int(re.findall(r"ShdPnd:\t(\w+)", text)[0], 16) & SIGKILL for text in statuses
         )
     except OSError:
         return False
@@ -70,7 +74,7 @@ for number, each in enumerate(addresses, 1):
     threading.Thread(target=insert, args=(number, each), daemon=True).start()
 
 root = Path("/sys/fs/cgroup/pids" if Path("/sys/fs/cgroup/pids").is_dir() else "/sys/fs/cgroup")
-seen = set()
+seen: set[tuple[Path, ...]] = set()
 while True:
     running = tuple(filter(runs, sorted((root / group).glob("*/cgroup.procs"))))
     # The second pass rules out that one container ended before the next was looked at.

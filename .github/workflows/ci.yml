@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [fast, full, integration, systemd, samples, kubernetes, windows]
+        part: [fast, full, integration, systemd, samples, kubernetes, windows, storage, kernel]
     runs-on: ubuntu-latest
     timeout-minutes: 150
     env:
