@@ -3,10 +3,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.OverlayKey;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.kernel.KernelConfig;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Isolation;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Target;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
 import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import io.swarm4j.time.RealTime;
@@ -26,8 +30,8 @@ import java.util.concurrent.CompletionStage;
  * has the number of a host and a command, and is answered with one line. A plane does nothing
  * between two commands, like a node whose process is not running.
  *
- * <p>Network 1 is encrypted, and network 2 is not. The program uses only released methods, so that
- * it also runs with the classes of a release.
+ * <p>Network 1 is encrypted, belongs to a tenant and carries a published port. Network 2 is plain.
+ * The program uses only released methods, so that it also runs with the classes of a release.
  */
 public final class Planes {
   public static void main(String[] args) throws IOException {
@@ -70,19 +74,28 @@ public final class Planes {
     for (int network = 1; network <= 2; network++) {
       Ip task = Ip.v4(10, 0, network, other);
       Ip ipv6 = Ip.parse("fd00:" + network + "::" + other);
+      Ip gateway = Ip.v4(10, 0, network, 100 + other);
+      List<Remote> remotes =
+          List.of(new Remote(task, peer), new Remote(ipv6, task, peer), new Remote(gateway, peer));
       overlays.add(
           new Overlay(
               4096 + network,
               new Subnet(Ip.v4(10, 0, network, 0), 24),
               Ip.v4(10, 0, network, 100 + host),
               Subnet.parse("fd00:" + network + "::10" + host + "/64"),
-              hasPeer ? List.of(new Remote(task, peer), new Remote(ipv6, task, peer)) : List.of(),
+              hasPeer ? remotes : List.of(),
               network == 1));
     }
     List<OverlayKey> keys = new ArrayList<>();
     for (int key = Math.max(1, newestKey - 2); key <= newestKey; key++) {
       keys.add(new OverlayKey(key, Payload.of("key " + key), Instant.EPOCH));
     }
-    return new KernelConfig(newestKey, overlays, List.of(), Set.of(), List.of(), keys);
+    PublishedPort port =
+        new PublishedPort(null, Protocol.TCP, 8080, List.of(new Target(Ip.v4(10, 0, 1, 2), 80)));
+    Isolation tenant =
+        new Isolation(
+            List.of(4097), List.of(peer), List.of(), List.of(), List.of(), List.of(), Map.of());
+    return new KernelConfig(
+        newestKey, overlays, List.of(port), Set.of(), List.of(), keys, 0, Set.of(), tenant);
   }
 }
