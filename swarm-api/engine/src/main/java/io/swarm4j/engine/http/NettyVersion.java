@@ -1,7 +1,7 @@
 package io.swarm4j.engine.http;
 
 import io.netty.handler.ssl.SslContext;
-import io.swarm4j.store.internal.JarVersions;
+import io.netty.util.Version;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
@@ -18,11 +18,19 @@ final class NettyVersion {
   /** Logs the warning, at most once. */
   static void check() {
     if (!CHECKED.getAndSet(true)) {
-      for (String version :
-          JarVersions.of("io.netty", "netty-handler", SslContext.class.getClassLoader())) {
-        warning(version).ifPresent(LoggerFactory.getLogger(HttpServer.class)::warn);
-      }
+      version()
+          .flatMap(NettyVersion::warning)
+          .ifPresent(LoggerFactory.getLogger(HttpServer.class)::warn);
     }
+  }
+
+  /**
+   * Returns the version of the TLS handler. Maven's metadata would also name the copy inside Ratis.
+   */
+  static Optional<String> version() {
+    return Optional.ofNullable(
+            Version.identify(SslContext.class.getClassLoader()).get("netty-handler"))
+        .map(Version::artifactVersion);
   }
 
   static Optional<String> warning(String version) {

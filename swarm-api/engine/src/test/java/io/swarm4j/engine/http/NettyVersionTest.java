@@ -2,10 +2,18 @@ package io.swarm4j.engine.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.handler.ssl.SslContext;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NettyVersionTest {
+  @Test
+  void theCopyOfNettyInsideRatisIsNotTakenForTheVersionInUse() {
+    assertThat(NettyVersion.version())
+        .contains(SslContext.class.getPackage().getImplementationVersion());
+  }
+
   @ParameterizedTest
   @CsvSource({
     "4.1.135.Final, true",
