@@ -70,8 +70,10 @@ class HopelessStacksTest {
 
   @Test
   void aProgramThatKeepsCrashingWithNothingLeftToWaitForEndsTheWait() {
-    Convergence outcome =
-        outcome("services: {app: {image: failing, restart: always}}").services().get("s_app");
+    // Without a health check, a program that needs over 300 ms to crash would count as running.
+    String file = "services: {app: {image: failing, restart: always, healthcheck: {test: exit 1}}}";
+
+    Convergence outcome = outcome(file).services().get("s_app");
 
     assertThat(outcome).isInstanceOf(Convergence.TimedOut.class).asString().contains("is missing");
   }
