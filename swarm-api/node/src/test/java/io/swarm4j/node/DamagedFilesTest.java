@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.Records;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class DamagedFilesTest {
 
   private static final int RECORDS = 40;
+  private static final int READ_ATTEMPTS = 6;
 
   @TempDir private Path root;
 
@@ -59,8 +61,17 @@ class DamagedFilesTest {
     return to;
   }
 
+  /** Counts the records. A read waits only 10 s for the manager to lead, so it is retried. */
   private static int count(Swarm swarm) {
-    return swarm.records("order", Records.Codec.TEXT).list().size();
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return swarm.records("order", Records.Codec.TEXT).list().size();
+      } catch (UnavailableException unavailable) {
+        if (attempt == READ_ATTEMPTS || !unavailable.getMessage().contains("still replaying")) {
+          throw unavailable;
+        }
+      }
+    }
   }
 
   /**
