@@ -89,7 +89,7 @@ enum Defect {
   },
 
   /** A fenced task starts while its predecessor on a lost node may still be running. */
-  OVERTAKES_A_FENCE(Scenarios.workloads()) {
+  OVERTAKES_A_FENCE(Scenarios.workloads(), 31) {
     @Override
     List<Reconciler> more() {
       return List.of(new Meddler(Defect::overtaking));
@@ -110,7 +110,7 @@ enum Defect {
   },
 
   /** Removing a node without force marks its fenced tasks as ended. */
-  TRUSTS_A_REMOVAL(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
+  TRUSTS_A_REMOVAL(FencesStory.scenario(), 49, FencingInvariants.ONE_HOLDER) {
     @Override
     List<Reconciler> more() {
       return List.of(
@@ -165,7 +165,7 @@ enum Defect {
   },
 
   /** Log entries from a deposed leader are applied like any others. */
-  SKIPS_THE_FENCING_CHECK {
+  SKIPS_THE_FENCING_CHECK(Scenarios.anything(), 66) {
     @Override
     Log log(Log log) {
       return new FaultyLogs.UnfencedLog(log);
@@ -344,7 +344,7 @@ enum Defect {
   },
 
   /** A secret is removed although a rollback would still need it. */
-  REMOVES_WHAT_THE_WAY_BACK_NEEDS(Scenarios.operations()) {
+  REMOVES_WHAT_THE_WAY_BACK_NEEDS(Scenarios.operations(), 4) {
     @Override
     List<Reconciler> more() {
       return List.of(new Meddler(Defect::withoutAWayBack));
@@ -352,7 +352,7 @@ enum Defect {
   },
 
   /** An update waits forever for a task that no node can run. */
-  WAITS_FOR_A_TASK_WITHOUT_PLACE(Scenarios.operations()) {
+  WAITS_FOR_A_TASK_WITHOUT_PLACE(Scenarios.operations(), 4) {
     @Override
     Reconciler sabotage(Reconciler component) {
       return component instanceof Updater
@@ -534,9 +534,7 @@ enum Defect {
   }
 
   Defect(Scenario scenario, String rule) {
-    this.scenario = scenario;
-    this.firstSeed = 1;
-    this.rule = rule;
+    this(scenario, 1, rule);
   }
 
   Defect(Scenario scenario) {
@@ -550,9 +548,13 @@ enum Defect {
    * @param firstSeed the seed at which the search starts, chosen to keep the search short
    */
   Defect(Scenario scenario, long firstSeed) {
+    this(scenario, firstSeed, "");
+  }
+
+  Defect(Scenario scenario, long firstSeed, String rule) {
     this.scenario = scenario;
     this.firstSeed = firstSeed;
-    this.rule = "";
+    this.rule = rule;
   }
 
   Scenario scenario() {
