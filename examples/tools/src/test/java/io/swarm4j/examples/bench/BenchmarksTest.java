@@ -19,7 +19,7 @@ import picocli.CommandLine;
 class BenchmarksTest {
   static List<Benchmark> benchmarks() {
     return Repetitions.of(
-        List.of(Benchmark.START, Benchmark.NODE),
+        List.of(Benchmark.START, Benchmark.COMMIT),
         List.of(
             Benchmark.START,
             Benchmark.COMMIT,
