@@ -122,6 +122,7 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, longest);
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
         properties, SizeInBytes.valueOf(SNAPSHOT_PIECE));
+    // Ratis requires this buffer to hold the longest entry, however few members the group has.
     RaftServerConfigKeys.Log.setWriteBufferSize(
         properties, SizeInBytes.valueOf(MAX_ENTRY_LENGTH + 64));
     // Limits a log segment to half of the snapshot threshold, because disk space is reclaimed only
@@ -167,8 +168,9 @@ final class RatisSettings {
     GrpcConfigKeys.setMessageSizeMax(
         properties, SizeInBytes.valueOf(MAX_ENTRY_LENGTH + MESSAGE_SLACK));
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, FOLLOWER_RETRY);
+    // A second thread lets the server receive heartbeats during the TLS handshake of another peer.
     GrpcConfigKeys.Server.setWorkerGroupSize(properties, 2);
-    GrpcConfigKeys.Client.setWorkerGroupSize(properties, 2);
+    GrpcConfigKeys.Client.setWorkerGroupSize(properties, 1);
     GrpcConfigKeys.Server.setAsyncRequestThreadPoolSize(properties, 2);
   }
 
