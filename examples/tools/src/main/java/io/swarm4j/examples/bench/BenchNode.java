@@ -1,7 +1,6 @@
 package io.swarm4j.examples.bench;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.swarm4j.examples.harness.CommandLoop;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
@@ -9,22 +8,17 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
- * A node that runs in its own process for benchmarks. It reads commands from standard input, each a
- * line with a request number followed by words. It answers with the number, {@code OK} or {@code
- * ERR}, and a text. Commands run concurrently, so answers can arrive in any order. The process
- * exits when its input ends.
+ * A node that runs in its own process for benchmarks. It executes the commands of a {@link
+ * CommandLoop} concurrently, and exits when its input ends.
  */
 public final class BenchNode {
   /** The service label that counts how often the service was updated. */
@@ -50,40 +44,27 @@ public final class BenchNode {
    * Executes commands until standard input ends, and then closes the node and exits the process.
    */
   static void serve(SwarmNode node, Function<String[], String> commands) throws IOException {
-    ExecutorService workers = Executors.newCachedThreadPool();
-    try (node;
-        BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        String[] words = line.split(" ");
-        workers.execute(() -> System.out.println(words[0] + " " + answer(commands, words)));
-      }
+    try (node) {
+      CommandLoop.run(Executors.newCachedThreadPool(), commands);
     }
     System.exit(0);
   }
 
-  private static String answer(Function<String[], String> commands, String[] words) {
-    try {
-      return "OK " + commands.apply(words);
-    } catch (RuntimeException refused) {
-      return "ERR " + String.valueOf(refused.getMessage()).replace('\n', ' ');
-    }
-  }
-
   String execute(String[] words) {
-    return switch (words[1]) {
+    return switch (words[0]) {
       case "init" -> node.init().node().toString();
-      case "join" -> node.join(words[2], words[3]).node().toString();
-      case "token" -> node.joinToken(NodeRole.valueOf(words[2]));
+      case "join" -> node.join(words[1], words[2]).node().toString();
+      case "token" -> node.joinToken(NodeRole.valueOf(words[1]));
       case "address" -> node.address();
       case "create" -> {
-        node.swarm().services().create(ServiceSpec.of(words[2], "idle").withReplicas(0));
+        node.swarm().services().create(ServiceSpec.of(words[1], "idle").withReplicas(0));
         yield "";
       }
-      case "increment" -> increment(words[2]);
+      case "increment" -> increment(words[1]);
       case "revision" -> String.valueOf(node.swarm().view().revision());
       case "leader" -> leader();
-      case "complete" -> String.valueOf(complete(Integer.parseInt(words[2])));
-      default -> throw new IllegalArgumentException("unknown command " + words[1]);
+      case "complete" -> String.valueOf(complete(Integer.parseInt(words[1])));
+      default -> throw new IllegalArgumentException("unknown command " + words[0]);
     };
   }
 

@@ -2,8 +2,10 @@ package io.swarm4j.examples.bench;
 
 import static io.swarm4j.examples.bench.Measurement.NO_TARGET;
 
+import io.swarm4j.examples.TestBed;
 import io.swarm4j.examples.bench.Activity.OfThread;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,15 +18,21 @@ import java.util.stream.IntStream;
 
 /**
  * Measures the idle members of a {@link SmallCluster}, its application without Swarm4J, and the
- * idle members of etcd, all in the same periods.
+ * idle members of etcd, all in the same periods. It measures after 40 seconds, when the JIT
+ * compiler is still at work, and again after ten minutes. The system property {@code bench.brief}
+ * omits the second measurement.
  */
 final class IdleMembers {
   private static final int WARM_UP_MILLIS = 40_000;
+  private static final int STEADY_MILLIS = 600_000;
   private static final int WINDOW_MILLIS = 10_000;
 
   /** Matches the ids of nodes and Raft groups, and the serial numbers, in the names of threads. */
   private static final Pattern VARIABLE =
       Pattern.compile("[0-9a-z]{20,}|[0-9A-F]{12}|(?<=[-#a-z])\\d+(?!j)");
+
+  /** Matches a thread's name and its id in the operating system in a thread dump. */
+  private static final Pattern THREAD = Pattern.compile("(?m)^\"(.*)\" .* nid=(\\w+)");
 
   private static final List<Metric> METRICS =
       List.of(
@@ -40,34 +48,48 @@ final class IdleMembers {
   private final List<ProcessHandle> processes = new ArrayList<>();
   private final List<Activity[]> readings = new ArrayList<>();
 
-  private IdleMembers() {}
+  private final String phase;
+
+  private IdleMembers(String phase) {
+    this.phase = phase;
+  }
 
   /** Returns the figures, and prints the activity of the members' threads. */
   static List<Measurement> measure(SmallCluster cluster, Extent extent)
       throws IOException, InterruptedException {
-    IdleMembers idle = new IdleMembers();
-    List<ProcessHandle> etcd;
-    try (EtcdTarget target = EtcdTarget.start()) {
-      etcd = target.leaderAndFollowers();
-      idle.processes.addAll(etcd);
-      idle.processes.addAll(handles(cluster.members()));
-      idle.processes.add(cluster.plain().handle());
+    try (EtcdTarget etcd = EtcdTarget.start()) {
+      long begun = System.nanoTime();
       Thread.sleep(extent.of(WARM_UP_MILLIS, 0));
-      idle.readings.add(Activity.of(idle.processes));
-      for (int i = 0; i < extent.samples(); i++) {
-        Thread.sleep(extent.of(WINDOW_MILLIS, 1_000));
-        idle.readings.add(Activity.of(idle.processes));
+      List<Measurement> all =
+          new IdleMembers("").sample(cluster, etcd.leaderAndFollowers(), extent);
+      if (!extent.smallest() && !Boolean.getBoolean("bench.brief")) {
+        Thread.sleep(Math.max(0, STEADY_MILLIS - (System.nanoTime() - begun) / 1_000_000));
+        all.addAll(
+            new IdleMembers(" after 10 min").sample(cluster, etcd.leaderAndFollowers(), extent));
       }
+      return all;
+    }
+  }
+
+  private List<Measurement> sample(SmallCluster cluster, List<ProcessHandle> etcd, Extent extent)
+      throws IOException, InterruptedException {
+    processes.addAll(etcd);
+    processes.addAll(handles(cluster.members()));
+    processes.add(cluster.plain().handle());
+    readings.add(Activity.of(processes));
+    for (int i = 0; i < extent.samples(); i++) {
+      Thread.sleep(extent.of(WINDOW_MILLIS, 1_000));
+      readings.add(Activity.of(processes));
     }
     BenchProcess leader = cluster.leader();
     List<BenchProcess> followers = cluster.followers(leader);
-    idle.printThreads("leader", leader);
-    idle.printThreads("follower", followers.get(0));
+    printThreads("leader" + phase, leader);
+    printThreads("follower" + phase, followers.get(0));
     List<Measurement> all = new ArrayList<>();
     for (Metric metric : METRICS) {
-      all.add(idle.compare("idle leader", metric, List.of(leader.handle()), etcd.subList(0, 1)));
-      all.add(idle.compare("idle follower", metric, handles(followers), etcd.subList(1, 3)));
-      all.add(idle.mean("without Swarm4J", metric, List.of(cluster.plain().handle())));
+      all.add(compare("idle leader", metric, List.of(leader.handle()), etcd.subList(0, 1)));
+      all.add(compare("idle follower", metric, handles(followers), etcd.subList(1, 3)));
+      all.add(mean("without Swarm4J", metric, List.of(cluster.plain().handle())));
     }
     return all;
   }
@@ -94,7 +116,7 @@ final class IdleMembers {
                         .orElseThrow())
             .toArray();
     return new Measurement(
-        "member: " + role + ", " + metric.name, metric.unit, samples, false, NO_TARGET, "");
+        "member: " + role + phase + ", " + metric.name, metric.unit, samples, false, NO_TARGET, "");
   }
 
   private Activity between(ProcessHandle process, int firstReading, int lastReading) {
@@ -105,10 +127,14 @@ final class IdleMembers {
   /** Prints the activity of all windows together. Threads that differ in a number share a line. */
   private void printThreads(String role, BenchProcess member) {
     Map<Long, String> names = new HashMap<>();
-    for (String thread : member.get("threads").split("\t", -1)) {
-      String[] parts = thread.split("=", 2);
-      names.put(Long.parseLong(parts[0]), parts[1]);
-    }
+    // Linux knows only the first 15 characters of a thread's name. The dump is requested from
+    // outside,
+    // because the management classes would add to the member's memory.
+    String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    THREAD
+        .matcher(TestBed.execute(List.of(jcmd, "" + member.handle().pid(), "Thread.print")))
+        .results()
+        .forEach(thread -> names.put(Long.decode(thread.group(2)), thread.group(1)));
     Activity total = between(member.handle(), 0, readings.size() - 1);
     Map<String, OfThread> byName = new HashMap<>();
     total

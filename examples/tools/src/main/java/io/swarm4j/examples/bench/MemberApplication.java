@@ -7,7 +7,6 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -16,11 +15,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.management.JMException;
-import javax.management.ObjectName;
 
 /**
  * A small HTTP application that is a member of a cluster, as in the manual's tutorial. It has the
@@ -39,9 +34,6 @@ final class MemberApplication {
   private static final int WINDOW = 64;
   private static final int KEYS = 100;
   private static final int RETRIES = 5;
-
-  /** Matches a thread's name and its id in the operating system in a thread dump. */
-  private static final Pattern THREAD = Pattern.compile("(?m)^\"(.*)\" .* nid=(\\w+)");
 
   private static final AtomicInteger LEASES = new AtomicInteger();
 
@@ -81,16 +73,15 @@ final class MemberApplication {
   }
 
   private String execute(String[] words) {
-    return switch (words[1]) {
+    return switch (words[0]) {
       case "troubles" -> String.join("; ", node.troubles());
       case "leases" -> LEASES.toString();
-      case "transact" -> transact(Integer.parseInt(words[2]));
+      case "transact" -> transact(Integer.parseInt(words[1]));
       case "heap" -> String.valueOf(liveHeap());
       // A manager takes a snapshot when the data key changes. There is no call for just a snapshot.
       case "rotate" -> node.rotateDataKey().thenApply(done -> "").toCompletableFuture().join();
       case "snapshot" -> String.valueOf(newestSnapshot());
       case "backup" -> node.backup(data.resolveSibling("backup"));
-      case "threads" -> threads();
       default -> new BenchNode(node).execute(words);
     };
   }
@@ -147,29 +138,6 @@ final class MemberApplication {
           .orElse(-1);
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
-    }
-  }
-
-  /**
-   * Returns {@code ID=NAME} for each thread, separated by tabs. Linux itself knows only the first
-   * 15 characters of a thread's name.
-   */
-  private static String threads() {
-    try {
-      Object dump =
-          ManagementFactory.getPlatformMBeanServer()
-              .invoke(
-                  new ObjectName("com.sun.management:type=DiagnosticCommand"),
-                  "threadPrint",
-                  new Object[] {new String[0]},
-                  new String[] {String[].class.getName()});
-      return THREAD
-          .matcher(dump.toString())
-          .results()
-          .map(thread -> Long.decode(thread.group(2)) + "=" + thread.group(1))
-          .collect(Collectors.joining("\t"));
-    } catch (JMException failed) {
-      throw new IllegalStateException("the JVM gave no thread dump: " + failed, failed);
     }
   }
 }

@@ -70,9 +70,13 @@ final class MemberBench {
     int ids = extent.of(IDS, 100);
     long emptyHeap = Long.parseLong(leader.get("heap"));
     Activity.resetPeak(leader.handle());
+    long begun = System.nanoTime();
+    long used = cpuNanosOfMembers();
     for (int left = ids; left > 0; left -= IDS_PER_COMMAND) {
       leader.get("transact " + Math.min(left, IDS_PER_COMMAND));
     }
+    add("transactions", "per second", ids * 1e9 / (System.nanoTime() - begun), NO_TARGET, "");
+    add("one transaction", "CPU us", (cpuNanosOfMembers() - used) / 1e3 / ids, NO_TARGET, "");
     addResident("resident memory", leader);
     addResident("follower's resident memory", cluster.followers(leader).get(0));
     addPeak("while writing", leader);
@@ -86,6 +90,10 @@ final class MemberBench {
     add("restart", "s", cluster.restart(leader), NO_TARGET, "");
     addPeak("in a restart", leader);
     addHeap("live heap after a restart", leader, emptyHeap, ids);
+  }
+
+  private long cpuNanosOfMembers() {
+    return cluster.members().stream().mapToLong(each -> each.processorTime().toNanos()).sum();
   }
 
   private void snapshot(BenchProcess member) {

@@ -1,11 +1,8 @@
 package io.swarm4j.examples.bench;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.sun.net.httpserver.HttpServer;
-import java.io.BufferedReader;
+import io.swarm4j.examples.harness.CommandLoop;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
@@ -18,11 +15,7 @@ final class PlainApplication {
 
   public static void main(String[] args) throws IOException {
     serveHttp();
-    try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        System.out.println(line.split(" ", 2)[0] + " OK");
-      }
-    }
+    CommandLoop.run(Runnable::run, words -> "");
     System.exit(0);
   }
 

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Benchmarks three manager processes with up to 5,000 workers. Each worker has its own mutual-TLS
  * connection, and there is about one task per worker, on overlay networks and partly with published
  * ports. The workers connect at the same time, stay idle, receive service updates, and reconnect
- * after the leader is killed.
+ * after the leader is killed. The system property {@code bench.workers} selects a single size.
  */
 final class SessionsBench implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SessionsBench.class);
@@ -49,7 +50,8 @@ final class SessionsBench implements AutoCloseable {
   }
 
   static List<Measurement> run(Extent extent) {
-    return SIZES.stream()
+    Integer only = Integer.getInteger("bench.workers");
+    return (only == null ? SIZES.stream() : Stream.of(only))
         .limit(extent.of(SIZES.size(), 1))
         .flatMap(size -> run(size, extent).stream())
         .toList();

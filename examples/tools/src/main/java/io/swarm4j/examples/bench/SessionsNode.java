@@ -49,14 +49,14 @@ final class SessionsNode {
   }
 
   private String execute(String[] words) {
-    return switch (words[1]) {
+    return switch (words[0]) {
       case "ready" -> count(view().nodes(), each -> isWorker(each, NodeState.READY));
       case "running" -> count(view().tasks(), task -> task.state() == TaskState.RUNNING);
       case "successors" ->
-          count(view().nodes(), each -> leads(each) && !each.hostname().equals(words[2]));
+          count(view().nodes(), each -> leads(each) && !each.hostname().equals(words[1]));
       case "known" -> String.valueOf(host.view().nodes().size());
-      case "deploy" -> deploy(words[2], Integer.parseInt(words[3]), Integer.parseInt(words[4]));
-      case "update" -> update(words[2]);
+      case "deploy" -> deploy(words[1], Integer.parseInt(words[2]), Integer.parseInt(words[3]));
+      case "update" -> update(words[1]);
       case "heap" -> liveHeap();
       case "work" -> threadNanos();
       case "watch" -> watch();

@@ -103,7 +103,7 @@ final class SmallCluster implements AutoCloseable {
             return trial.get("troubles").isEmpty();
           });
       trial.get("transact " + TRAINING_TRANSACTIONS);
-      trial.finish();
+      trial.finish(TIMEOUT);
     }
     // With this mode, a JVM that cannot use the cache fails instead of running without it.
     return List.of("-XX:AOTMode=on", "-XX:AOTCache=" + cache);

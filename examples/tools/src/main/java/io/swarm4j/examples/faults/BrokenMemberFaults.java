@@ -123,7 +123,7 @@ final class BrokenMemberFaults {
   String throttle(int member) throws IOException, InterruptedException {
     ManagerProcess process = cluster.process(member);
     Instant from = Instant.now();
-    try (CpuQuota quota = new CpuQuota(process.pid())) {
+    try (CpuQuota quota = new CpuQuota(process.handle().pid())) {
       quota.limitTo(10);
       while (Instant.now().isBefore(from.plus(failover.multipliedBy(3)))) {
         fillLog(member, 1);

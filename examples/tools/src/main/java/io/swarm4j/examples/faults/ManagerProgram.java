@@ -1,26 +1,22 @@
 package io.swarm4j.examples.faults;
 
+import io.swarm4j.examples.harness.CommandLoop;
 import io.swarm4j.internal.api.Registers;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.node.SwarmNode;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
- * The main class of a manager process in a fault test. It reads one numbered command per line from
- * standard input and executes the commands concurrently. Each answer has the command's number
- * followed by {@code OK} or {@code ERR}. The process exits when its input ends.
+ * The main class of a manager process in a fault test. It executes the commands of a {@link
+ * CommandLoop} concurrently, and exits when its input ends.
  */
 final class ManagerProgram {
   private final SwarmNode node;
@@ -34,25 +30,11 @@ final class ManagerProgram {
    */
   public static void main(String[] args) throws IOException {
     try (SwarmNode node =
-            SwarmNode.builder(Path.of(args[0])).hostname(args[1]).listen(args[2]).start();
-        BufferedReader in =
-            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+        SwarmNode.builder(Path.of(args[0])).hostname(args[1]).listen(args[2]).start()) {
       ManagerProgram program = new ManagerProgram(node);
-      Executor threads = Executors.newCachedThreadPool();
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        String[] command = line.split(" ", 2);
-        threads.execute(() -> System.out.println(command[0] + " " + program.answer(command[1])));
-      }
+      CommandLoop.run(Executors.newCachedThreadPool(), words -> program.execute(List.of(words)));
     }
     System.exit(0);
-  }
-
-  private String answer(String line) {
-    try {
-      return "OK " + execute(List.of(line.split(" ")));
-    } catch (RuntimeException refused) {
-      return "ERR " + String.valueOf(refused.getMessage()).replace('\n', ' ');
-    }
   }
 
   private boolean has(String config) {

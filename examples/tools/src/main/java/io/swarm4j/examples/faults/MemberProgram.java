@@ -4,15 +4,13 @@ import io.swarm4j.Call;
 import io.swarm4j.Lease;
 import io.swarm4j.Records;
 import io.swarm4j.Workers;
+import io.swarm4j.examples.harness.CommandLoop;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.time.AdjustableTime;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,8 +22,8 @@ import java.util.stream.Collectors;
 /**
  * The main class of one member of an application cluster in a fault test. It declares a singleton,
  * shards and a scheduled job, which report their work on standard output to a {@link
- * FencedResource}. It answers numbered commands in the same format as {@link ManagerProgram}, and
- * shuts down on SIGTERM or when its input ends.
+ * FencedResource}. It executes the commands of a {@link CommandLoop} one after another, and shuts
+ * down on SIGTERM or when its input ends.
  */
 final class MemberProgram {
   static final int SHARDS = 16;
@@ -74,13 +72,7 @@ final class MemberProgram {
       MemberClients.start(node.swarm(), args[1]);
     }
     Runtime.getRuntime().addShutdownHook(new Thread(node::close));
-    try (BufferedReader in =
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        String[] question = line.split(" ", 2);
-        System.out.println(question[0] + " " + answer(node, time, question[1].split(" ")));
-      }
-    }
+    CommandLoop.run(Runnable::run, words -> answer(node, time, words));
     System.exit(0);
   }
 
@@ -152,33 +144,32 @@ final class MemberProgram {
 
   private static String done(Runnable order) {
     order.run();
-    return "OK";
+    return "";
   }
 
   private static String answer(SwarmNode node, AdjustableTime time, String[] words) {
     try {
       return switch (words[0]) {
-        case "ping" -> "OK";
-        case "failure" -> "OK " + node.failure().orElse("");
+        case "ping" -> "";
+        case "failure" -> node.failure().orElse("");
         case "fill" -> done(() -> fillLog(node));
-        case "troubles" -> "OK " + String.join("; ", node.troubles());
-        case "problems" -> "OK " + node.troubles() + node.warnings();
+        case "troubles" -> String.join("; ", node.troubles());
+        case "problems" -> node.troubles() + " " + node.warnings();
         case "notes" ->
             node.swarm().records(MemberClients.NOTES, Records.Codec.TEXT).list().stream()
                 .map(note -> note.name())
-                .collect(Collectors.joining(" ", "OK ", ""));
+                .collect(Collectors.joining(" "));
         case "voters" ->
-            "OK "
-                + node.swarm().nodes().list().stream()
+            String.valueOf(
+                node.swarm().nodes().list().stream()
                     .filter(each -> each.manager() != null && !each.manager().raft().isEmpty())
-                    .count();
+                    .count());
         case "leader" ->
-            "OK "
-                + node.swarm().nodes().list().stream()
-                    .filter(each -> each.manager() != null && each.manager().leader())
-                    .map(Node::hostname)
-                    .collect(Collectors.joining(","));
-        case "backup" -> "OK " + node.backup(Path.of(words[1]));
+            node.swarm().nodes().list().stream()
+                .filter(each -> each.manager() != null && each.manager().leader())
+                .map(Node::hostname)
+                .collect(Collectors.joining(","));
+        case "backup" -> node.backup(Path.of(words[1]));
         case "clock" -> done(() -> time.setSkew(Duration.parse(words[1])));
         case "availability" ->
             done(
@@ -193,10 +184,13 @@ final class MemberProgram {
                         .nodes()
                         .update(words[1], spec -> spec.withRole(Node.NodeRole.WORKER)));
         case "remove" -> done(() -> node.swarm().nodes().remove(words[1], false));
-        default -> "ERR unknown command " + words[0];
+        default -> throw new IllegalArgumentException("unknown command " + words[0]);
       };
     } catch (SwarmException refused) {
-      return "ERR " + String.valueOf(refused.getMessage()).replace('\n', ' ');
+      throw refused;
+    } catch (RuntimeException unexpected) {
+      // The checker retries refused commands, which would hide this fault.
+      throw new AssertionError(unexpected);
     }
   }
 }
