@@ -122,6 +122,19 @@ class DuplicateAppendFilterTest {
   }
 
   @Test
+  void heartbeatBeforeTheStartOfTheLogIsAnsweredWithTheFirstUncommittedIndex() throws Exception {
+    send(0, 5, 3);
+
+    // An entry of another term stands for a compacted entry, because the log has neither.
+    TermIndexProto absent = TermIndexProto.newBuilder().setTerm(TERM - 1).setIndex(1).build();
+    requests.onNext(request(2, 1, 3).toBuilder().setPreviousLog(absent).build());
+
+    AppendEntriesReplyProto reply = replies.take();
+    assertThat(reply.getResult()).isEqualTo(AppendResult.INCONSISTENCY);
+    assertThat(reply.getNextIndex()).isEqualTo(4);
+  }
+
+  @Test
   void aGapIsStillRefused() throws Exception {
     send(0, 1, 1);
 

@@ -119,7 +119,11 @@ public final class CommitNotifier implements AutoCloseable {
     scheduled.set(false);
     for (LogAppender appender : appenders) {
       if (appender.isRunning() && isBehind(appender)) {
-        if (appender.getFollower().getLastRpcSendTime().elapsedTimeMs() >= DELAY.toMillis()) {
+        // Entries that are waiting carry the commit index themselves. A requested heartbeat makes
+        // Ratis drop the batch that it is assembling, so frequent requests would starve the
+        // follower.
+        if (!appender.hasAppendEntries()
+            && appender.getFollower().getLastRpcSendTime().elapsedTimeMs() >= DELAY.toMillis()) {
           appender.triggerHeartbeat();
           // Wakes the thread that replicates the log to this follower. That thread may have missed
           // the wake-up when the previous check requested a heartbeat.

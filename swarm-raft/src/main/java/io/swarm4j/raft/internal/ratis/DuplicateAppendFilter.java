@@ -22,6 +22,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  * <p>Ratis rejects a whole request if its first entry is already committed. The leader then resends
  * entries while other requests are still in flight, so those entries arrive twice and are rejected
  * too. Under a constant write load, a follower that was offline would never catch up.
+ *
+ * <p>Ratis also rejects a heartbeat that refers to an entry which the follower has compacted, and
+ * asks for even older entries. This filter asks for the entry after the last committed one instead.
  */
 public final class DuplicateAppendFilter implements ServerInterceptor {
   private volatile LongSupplier committed = () -> -1;
@@ -49,7 +52,7 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
           public void sendMessage(A reply) {
             super.sendMessage(
                 reply instanceof AppendEntriesReplyProto proto
-                    ? (A) confirmed(proto, repeated)
+                    ? (A) skipCommitted(confirmed(proto, repeated))
                     : reply);
           }
         };
@@ -91,6 +94,15 @@ public final class DuplicateAppendFilter implements ServerInterceptor {
         .setPreviousLog(
             TermIndexProto.newBuilder().setTerm(previous.getTerm()).setIndex(previous.getIndex()))
         .build();
+  }
+
+  /** Makes a rejection ask for no committed entry. Every leader has the same committed entries. */
+  private AppendEntriesReplyProto skipCommitted(AppendEntriesReplyProto reply) {
+    long last = committed.getAsLong();
+    return reply.getResult() == AppendEntriesReplyProto.AppendResult.INCONSISTENCY
+            && reply.getNextIndex() <= last
+        ? reply.toBuilder().setNextIndex(last + 1).build()
+        : reply;
   }
 
   /**
