@@ -12,7 +12,9 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -20,6 +22,13 @@ import java.util.function.BooleanSupplier;
  * the Engine API until they are complete.
  */
 final class DockerSide implements AutoCloseable {
+  /**
+   * The image of the tasks. Both orchestrators contact its registry before they start a task, so
+   * the name has an address that refuses connections immediately.
+   */
+  static final String IMAGE = "127.0.0.1:1/customer";
+
+  private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(10);
@@ -32,7 +41,6 @@ final class DockerSide implements AutoCloseable {
 
   private final String address;
   private final String name;
-  private final String image;
   private final DockerHttpClient swarm;
   private final DockerHttpClient engine;
 
@@ -43,10 +51,9 @@ final class DockerSide implements AutoCloseable {
    * @param engine the address of the Docker Engine that runs the swarm's containers
    * @param name the name of the service to operate on
    */
-  DockerSide(String address, String engine, String name, String image) {
+  DockerSide(String address, String engine, String name) {
     this.address = address;
     this.name = name;
-    this.image = image;
     this.swarm = client(address);
     this.engine = client(engine);
   }
@@ -58,12 +65,13 @@ final class DockerSide implements AutoCloseable {
   /** Creates the service and waits until all its tasks are running. */
   void create(int replicas) {
     docker(
-        "service create -d --no-resolve-image --update-parallelism 0 --update-monitor 1ms --name "
+        "service create -d --no-resolve-image --update-parallelism 0 --update-monitor 1ms"
+            + " --restart-delay 0s --name "
             + name
             + " --replicas "
             + replicas
             + " "
-            + image);
+            + IMAGE);
     await(() -> running() == replicas);
   }
 
@@ -79,38 +87,66 @@ final class DockerSide implements AutoCloseable {
     return get(swarm, "/services/" + name).at("/UpdateStatus/State").asText().equals("completed");
   }
 
-  /** Scales the service, and waits until exactly that many tasks and containers are running. */
-  void scale(int replicas) {
-    docker("service scale -d " + name + "=" + replicas);
-    await(() -> running() == replicas && containers() == replicas);
+  /** Returns the process of one of the service's containers on the engine. */
+  ProcessHandle anyTask() {
+    String id = containers(false).path(0).path("Id").asText();
+    return ProcessHandle.of(get(engine, "/containers/" + id + "/json").at("/State/Pid").asLong())
+        .orElseThrow();
+  }
+
+  /** Causes a fault, and waits until new tasks run in place of the given number of tasks. */
+  void awaitReplacements(int count, Runnable fault) {
+    Set<String> before = runningTasks();
+    fault.run();
+    await(() -> runningTasks().stream().filter(id -> !before.contains(id)).count() >= count);
+  }
+
+  /** Returns the id of the only node with the role. */
+  String node(String role) {
+    return get(swarm, "/nodes?filters=" + encoded("{\"role\":[\"" + role + "\"]}"))
+        .path(0)
+        .path("ID")
+        .asText();
+  }
+
+  void awaitReady(String node) {
+    await(() -> get(swarm, "/nodes/" + node).at("/Status/State").asText().equals("ready"));
+  }
+
+  void awaitDeletedContainers() {
+    await(() -> containers(true).isEmpty());
   }
 
   /** Removes the service and waits until none of its containers is running. */
   void remove() {
     docker("service rm " + name);
-    await(() -> containers() == 0);
+    await(() -> containers(false).isEmpty());
   }
 
-  private void docker(String command) {
+  void docker(String command) {
     List<String> words = new ArrayList<>(List.of("docker", "-H", address));
     words.addAll(List.of(command.split(" ")));
     TestBed.execute(words);
   }
 
   private int running() {
-    int count = 0;
+    return runningTasks().size();
+  }
+
+  private Set<String> runningTasks() {
+    Set<String> ids = new HashSet<>();
     String filter = "{\"service\":[\"" + name + "\"],\"desired-state\":[\"running\"]}";
     for (JsonNode task : get(swarm, "/tasks?filters=" + encoded(filter))) {
       if (task.at("/Status/State").asText().equals("running")) {
-        count++;
+        ids.add(task.path("ID").asText());
       }
     }
-    return count;
+    return ids;
   }
 
-  private int containers() {
+  private JsonNode containers(boolean stoppedToo) {
     String filter = "{\"label\":[\"com.docker.swarm.service.name=" + name + "\"]}";
-    return get(engine, "/containers/json?filters=" + encoded(filter)).size();
+    return get(engine, "/containers/json?all=" + stoppedToo + "&filters=" + encoded(filter));
   }
 
   private static String encoded(String filter) {
@@ -124,7 +160,7 @@ final class DockerSide implements AutoCloseable {
             .path("/v1.41" + path)
             .build();
     try (DockerHttpClient.Response response = client.execute(request)) {
-      return new ObjectMapper().readTree(response.getBody());
+      return JSON.readTree(response.getBody());
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

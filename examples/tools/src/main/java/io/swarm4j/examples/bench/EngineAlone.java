@@ -7,10 +7,14 @@ import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Starts containers directly on a Docker Engine from several threads. This gives the minimum time
@@ -38,18 +42,35 @@ final class EngineAlone implements AutoCloseable {
 
   /** Creates and starts {@code count} containers, and waits until all have started. */
   void create(int count) {
+    inParallel(Collections.nCopies(count, image), any -> createOne());
+  }
+
+  /** Stops each container, and then starts another one in its place. */
+  void replace() {
+    inParallel(
+        containers(),
+        old -> {
+          engine.stopContainerCmd(old.getId()).exec();
+          createOne();
+        });
+  }
+
+  private static <T> void inParallel(List<T> items, Consumer<T> work) {
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-    for (int i = 0; i < count; i++) {
-      threads.execute(this::createOne);
-    }
-    threads.shutdown();
     try {
-      if (!threads.awaitTermination(3, TimeUnit.MINUTES)) {
-        throw new IllegalStateException("the engine did not start all containers");
-      }
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
+      CompletableFuture.allOf(
+              items.stream()
+                  .map(item -> CompletableFuture.runAsync(() -> work.accept(item), threads))
+                  .toArray(CompletableFuture<?>[]::new))
+          .orTimeout(3, TimeUnit.MINUTES)
+          .join();
+    } finally {
+      threads.shutdownNow();
     }
+  }
+
+  private List<Container> containers() {
+    return engine.listContainersCmd().withShowAll(true).withLabelFilter(LABEL).exec();
   }
 
   private void createOne() {
@@ -59,9 +80,8 @@ final class EngineAlone implements AutoCloseable {
   }
 
   void remove() {
-    for (Container each : engine.listContainersCmd().withLabelFilter(LABEL).exec()) {
-      engine.removeContainerCmd(each.getId()).withForce(true).exec();
-    }
+    inParallel(
+        containers(), each -> engine.removeContainerCmd(each.getId()).withForce(true).exec());
   }
 
   @Override

@@ -3,9 +3,7 @@ package io.swarm4j.examples.bench;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.swarm4j.examples.TestBed;
-import io.swarm4j.server.TemporaryFolder;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -19,18 +17,10 @@ import java.util.stream.Stream;
  * Compares the resident memory and idle CPU usage of an installed Swarm4J manager and worker,
  * including their Docker Engines, with those of a manager and a worker in Docker's swarm mode. All
  * four hosts run the same number of containers at the same time. The containers and their shims are
- * not counted. The nodes' JVMs are sized as on a server with 1 GB of memory.
+ * not counted.
  */
 final class FootprintBench {
-  /**
-   * The image of the benchmark's tasks. Docker and Swarm4J both contact the image's registry before
-   * they start each task. The name therefore uses a registry address that refuses connections
-   * immediately.
-   */
-  private static final String IMAGE = "127.0.0.1:1/customer";
 
-  private static final List<String> SMALL_SERVER = List.of("env", "JDK_JAVA_OPTIONS=-XX:MaxRAM=1g");
-  private static final int HOSTS = 4;
   private static final int CONTAINERS = 40;
   private static final int SETTLE_MILLIS = 30_000;
   private static final int SAMPLE_MILLIS = 10_000;
@@ -39,52 +29,20 @@ final class FootprintBench {
   private FootprintBench() {}
 
   static List<Measurement> run(Extent extent) {
-    try (TemporaryFolder folder = TemporaryFolder.create();
-        TestBed bed = TestBed.up(HOSTS)) {
-      String program = NodeBench.unpack(folder.path());
-      if (!extent.smallest()) {
-        TestBed.execute(List.of(program, "prepare"));
-      }
-      for (int host = 0; host < HOSTS; host++) {
-        bed.docker(host, "tag", "swarm4j/customer", IMAGE);
-      }
-      bed.docker(2, "swarm", "init", "--advertise-addr", bed.address(2));
-      String token = bed.docker(2, "swarm", "join-token", "-q", "worker");
-      bed.docker(3, "swarm", "join", "--token", token, bed.address(2));
-      try (InstalledNode manager = start(bed, 0, program, folder.path(), "init = true");
-          InstalledNode worker =
-              start(bed, 1, program, folder.path(), "role = worker\n" + manager.join("worker"));
-          DockerSide ours =
-              new DockerSide("unix://" + manager.socket(), bed.engine(0), "ours", IMAGE);
-          DockerSide docker = new DockerSide(bed.engine(2), bed.engine(2), "reference", IMAGE)) {
-        int each = extent.of(CONTAINERS, 1);
-        ours.create(2 * each);
-        docker.create(2 * each);
-        return measure(bed, List.of(manager, worker), extent);
-      }
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", stop);
-    }
-  }
-
-  private static InstalledNode start(
-      TestBed bed, int host, String program, Path folder, String entry) throws IOException {
-    return InstalledNode.start(
-        Stream.concat(SMALL_SERVER.stream(), bed.on(host, program).stream()).toList(),
-        folder.resolve("n" + host),
-        "docker-host = " + bed.engine(host),
-        "data-plane = kernel",
-        "advertise = " + bed.address(host),
-        entry);
+    return TwoSwarms.compare(
+        extent,
+        swarms -> {
+          int each = extent.of(CONTAINERS, 1);
+          swarms.ours().create(2 * each);
+          swarms.docker().create(2 * each);
+          return measure(swarms.bed(), swarms.nodes(), extent);
+        });
   }
 
   private static List<Measurement> measure(TestBed bed, List<InstalledNode> nodes, Extent extent)
       throws IOException, InterruptedException {
     List<Meter> meters = new ArrayList<>();
-    for (int host = 0; host < HOSTS; host++) {
+    for (int host = 0; host < TwoSwarms.HOSTS; host++) {
       Path file = Path.of(URI.create(bed.engine(host)).getPath()).resolveSibling("dockerd.pid");
       List<ProcessHandle> programs = new ArrayList<>();
       programs.add(ProcessHandle.of(Long.parseLong(Files.readString(file).strip())).orElseThrow());
