@@ -95,6 +95,19 @@ class RaftSnapshotsTest {
   }
 
   @Test
+  void replayAfterALongWaitForALeaderDoesNotBeginWithASnapshot() {
+    HeldReplica replica = new HeldReplica();
+    replica.released.countDown();
+    try (RaftSnapshots rare = snapshots(8_000)) {
+      time.advance(Duration.ofMinutes(1));
+      rare.applied(TermIndex.valueOf(1, 1), 1, 2_000, replica);
+      rare.applied(TermIndex.valueOf(1, 2), 2, 2_000, replica);
+    }
+
+    assertThat(replica.asked.getCount()).isEqualTo(1);
+  }
+
+  @Test
   void fewerEntriesMakeASnapshotDueOnceTheLastIsSomeTimeAgo() throws Exception {
     HeldReplica replica = new HeldReplica();
     replica.released.countDown();
@@ -114,8 +127,8 @@ class RaftSnapshotsTest {
     HeldReplica replica = new HeldReplica();
     replica.released.countDown();
     try (RaftSnapshots rare = snapshots(RaftOptions.SNAPSHOT_AFTER)) {
-      time.advance(Duration.ofMinutes(1));
       for (int term = 1; term <= 20; term++) {
+        time.advance(Duration.ofSeconds(3));
         rare.applied(TermIndex.valueOf(term, term), term, 10, replica);
       }
     }
