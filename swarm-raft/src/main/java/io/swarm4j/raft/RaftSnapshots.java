@@ -219,9 +219,8 @@ final class RaftSnapshots implements AutoCloseable {
   /** Records that an entry was applied, and starts a snapshot if one is due. */
   synchronized void applied(TermIndex at, long revision, int bytes, Replica replica) {
     if (marks.isEmpty()) {
-      // A member may wait long for a leader before it replays its log. A snapshot at the beginning
-      // of
-      // the replay would save nothing, and would postpone the next one.
+      // A member may wait long for a leader before it replays its log. A snapshot at the start
+      // of the replay would save nothing, and would postpone the next one.
       postponeEarlySnapshot(Duration.ZERO);
     } else if (marks.getLast().at.getTerm() != at.getTerm()) {
       bytesSince += TERM_BYTES;

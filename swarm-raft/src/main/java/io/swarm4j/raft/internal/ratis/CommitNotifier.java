@@ -119,10 +119,7 @@ public final class CommitNotifier implements AutoCloseable {
     scheduled.set(false);
     for (LogAppender appender : appenders) {
       if (appender.isRunning() && isBehind(appender)) {
-        // Entries that are waiting carry the commit index themselves. A requested heartbeat makes
-        // Ratis drop the batch that it is assembling, so frequent requests would starve the
-        // follower.
-        if (!appender.hasAppendEntries()
+        if (!isCatchingUp(appender)
             && appender.getFollower().getLastRpcSendTime().elapsedTimeMs() >= DELAY.toMillis()) {
           appender.triggerHeartbeat();
           // Wakes the thread that replicates the log to this follower. That thread may have missed
@@ -132,6 +129,15 @@ public final class CommitNotifier implements AutoCloseable {
         committed();
       }
     }
+  }
+
+  /**
+   * Checks whether committed entries have yet to be sent to the follower. Those entries carry the
+   * commit index themselves. A requested heartbeat makes Ratis drop the batch that it is
+   * assembling, so frequent requests would starve such a follower.
+   */
+  private static boolean isCatchingUp(LogAppender appender) {
+    return appender.getFollower().getNextIndex() <= appender.getRaftLog().getLastCommittedIndex();
   }
 
   private static boolean isBehind(LogAppender appender) {
