@@ -86,7 +86,7 @@ enum Benchmark {
         && !Files.isWritable(Path.of("/proc/sys/kernel/hostname"))) {
       missing.add("Linux and root");
     }
-    if ((this == NODE || this == FOOTPRINT || this == DOCKER) && NodeBench.archive().isEmpty()) {
+    if ((this == NODE || this == FOOTPRINT) && NodeBench.archive().isEmpty()) {
       missing.add("the server archive (build it with ./mvnw package)");
     }
     return missing;

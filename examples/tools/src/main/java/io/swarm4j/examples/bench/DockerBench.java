@@ -30,7 +30,13 @@ final class DockerBench {
 
   static List<Measurement> run(Extent extent) {
     List<Measurement> all = onOneEngine(extent);
-    all.addAll(RecoveryBench.run(extent));
+    if (NodeBench.archive().isPresent()) {
+      all.addAll(RecoveryBench.run(extent));
+    } else {
+      System.err.println(
+          "bench docker: the crashed task, the drain and the lost node were not measured,"
+              + " because they need the server archive; build it with ./mvnw package");
+    }
     return all;
   }
 
@@ -77,7 +83,10 @@ final class DockerBench {
     }
   }
 
-  /** Leaves the engine empty, because each container makes the start of the next one slower. */
+  /**
+   * Times the creation, update and removal of a service. The round leaves the engine empty, because
+   * each container makes the start of the next one slower.
+   */
   private static void round(int size, DockerSide side, Stopwatch watch) {
     watch.time(step("create", size), () -> side.create(size));
     watch.time(step("update", size), () -> side.update(size));

@@ -128,8 +128,7 @@ final class IdleMembers {
   private void printThreads(String role, BenchProcess member) {
     Map<Long, String> names = new HashMap<>();
     // Linux knows only the first 15 characters of a thread's name. The dump is requested from
-    // outside,
-    // because the management classes would add to the member's memory.
+    // outside, because the management classes would add to the member's memory.
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     THREAD
         .matcher(TestBed.execute(List.of(jcmd, "" + member.handle().pid(), "Thread.print")))
