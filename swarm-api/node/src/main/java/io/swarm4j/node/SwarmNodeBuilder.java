@@ -37,6 +37,7 @@ import io.swarm4j.node.internal.pki.ClusterSecret;
 import io.swarm4j.raft.RaftTiming;
 import io.swarm4j.raft.RecoveryPlan;
 import io.swarm4j.raft.internal.ratis.SharedThreads;
+import io.swarm4j.raft.internal.ratis.TlsProvider;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.security.CertificateIssuer;
 import io.swarm4j.store.seal.UnlockKey;
@@ -726,6 +727,7 @@ public final class SwarmNodeBuilder {
   }
 
   private NodeSettings settings() {
+    TlsProvider.check();
     HostPort listening = listen == null && members != null ? MemberLists.listen(members) : listen;
     String name = hostname != null ? hostname : defaultName(listening);
     RuntimeFactory factory =

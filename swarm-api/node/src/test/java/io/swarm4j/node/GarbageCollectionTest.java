@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that closed swarms and nodes leave the heap, together with their state and the
- * application's code. Each run has its own JVM, because a JVM chooses its TLS provider only once.
+ * application's code. Each run has its own JVM, because a system property selects the TLS provider.
  */
 @Tag("slow")
 @Timeout(400)
@@ -29,9 +29,9 @@ class GarbageCollectionTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void closedSwarmsAndNodesAreCollected(boolean jdkTls, @TempDir Path root) throws Exception {
-    String provider = jdkTls ? "JDK" : TlsProvider.available().name();
+    String provider = jdkTls ? "JDK" : "OPENSSL";
 
-    String output = OwnJvm.run(Application.class, root, OwnJvm.JDK_TLS + jdkTls);
+    String output = OwnJvm.run(Application.class, root, OwnJvm.tls(jdkTls));
 
     assertThat(output).contains("with " + provider + ", all 36 objects were collected");
   }

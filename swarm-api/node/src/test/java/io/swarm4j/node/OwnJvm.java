@@ -8,12 +8,12 @@ import java.util.List;
 
 /** Runs test code in a separate JVM, for settings that a JVM reads only once. */
 public final class OwnJvm {
-
-  /** The prefix of an option that makes nodes use the JDK's TLS if {@code true} is appended. */
-  public static final String JDK_TLS =
-      "-Dorg.apache.ratis.thirdparty.io.netty.handler.ssl.noOpenSsl=";
-
   private OwnJvm() {}
+
+  /** Returns the option that makes nodes use the JDK's TLS or BoringSSL. */
+  public static String tls(boolean jdk) {
+    return "-Dswarm4j.tls.provider=" + (jdk ? "jdk" : "boringssl");
+  }
 
   /** Runs a main class with the directory as its argument, and returns its output. */
   public static String run(Class<?> main, Path directory, String... options)

@@ -209,9 +209,9 @@ class ApplicationLifetimeTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void closedContextsAreCollected(boolean jdkTls) throws Exception {
-    String provider = jdkTls ? "JDK" : TlsProvider.available().name();
+    String provider = jdkTls ? "JDK" : "OPENSSL";
 
-    String output = OwnJvm.run(Redeployments.class, root, OwnJvm.JDK_TLS + jdkTls);
+    String output = OwnJvm.run(Redeployments.class, root, OwnJvm.tls(jdkTls));
 
     assertThat(output).contains("with " + provider + ", all 6 objects were collected");
   }

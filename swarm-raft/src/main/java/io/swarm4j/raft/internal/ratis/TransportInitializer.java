@@ -2,7 +2,6 @@ package io.swarm4j.raft.internal.ratis;
 
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
 
 /**
  * Initializes the classes of Ratis's transport on a single thread.
@@ -21,11 +20,10 @@ public final class TransportInitializer {
   public static synchronized void run() {
     HostGuard.install();
     initialize(GrpcFactory.class); // GrpcFactory sets system properties that Netty reads.
-    initialize(OpenSsl.class);
     initialize(Epoll.class);
   }
 
-  private static void initialize(Class<?> type) {
+  static synchronized void initialize(Class<?> type) {
     try {
       Class.forName(type.getName(), true, type.getClassLoader());
     } catch (ClassNotFoundException impossible) {

@@ -29,7 +29,6 @@ import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +46,6 @@ public final class NodeTls {
 
   private static final String ALIAS = "node";
   private static final String TLS = "TLSv1.3";
-
-  private static final SslProvider PROVIDER = TlsProvider.available();
 
   private NodeTls() {}
 
@@ -120,7 +117,7 @@ public final class NodeTls {
 
   private static SslContext build(SslContextBuilder builder, X509ExtendedTrustManager trust) {
     try {
-      return GrpcSslContexts.configure(builder, PROVIDER)
+      return GrpcSslContexts.configure(builder, TlsProvider.available())
           .protocols(TLS)
           .trustManager(trust)
           .build();

@@ -159,7 +159,7 @@ class Http2LimitsTest {
     }
   }
 
-  /** Starts a server of its own, because the manager uses BoringSSL wherever that library loads. */
+  /** Starts a server of its own, whose small socket buffers fill quickly. */
   @Test
   void serverWithTheTlsOfTheJdkDisconnectsAClientThatDoesNotReadItsKeyUpdates() throws Exception {
     Time time = new RealTime();
