@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.DockerCli.Said;
+import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.Feature;
-import java.net.Inet4Address;
+import io.swarm4j.testing.Surroundings;
 import java.net.NetworkInterface;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -73,24 +75,58 @@ class MembershipScenarioTest {
     assertThat(m1.run("service", "ls").err()).contains("docker swarm init");
   }
 
+  /** Runs in a network namespace, because other tests add and remove addresses of the machine. */
   @Test
-  @Scenario(
-      value = "SC-022",
-      note = "a machine with one address has no choice to make: there the first form works, too")
-  void initAsksForAnAddressWhereThereAreSeveral() throws Exception {
-    DockerCli m1 = machines.start("m1", "0.0.0.0:0");
-    long addresses =
-        NetworkInterface.networkInterfaces()
-            .filter(each -> each.inetAddresses().noneMatch(a -> a.isLoopbackAddress()))
-            .flatMap(NetworkInterface::inetAddresses)
-            .filter(address -> address instanceof Inet4Address && !address.isLinkLocalAddress())
-            .count();
-    if (addresses > 1) {
-      assertThat(m1.run("swarm", "init").err()).contains("multiple addresses");
+  @Scenario("SC-022")
+  void initAsksForAnAddressWhereThereAreSeveral() {
+    Surroundings.require(
+        Files.isWritable(Path.of("/proc/sys/kernel/hostname")) && Files.exists(Path.of("/sbin/ip")),
+        "Linux, root and iproute2");
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    List<String> command =
+        List.of(
+            "unshare",
+            "--net",
+            "sh",
+            "-ec",
+            TwoAddresses.SET_UP,
+            "sh",
+            java,
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            TwoAddresses.class.getName(),
+            folder.toString());
+
+    assertThat(DockerHosts.run(command)).contains("the manager is at 10.99.1.1:");
+  }
+
+  static final class TwoAddresses {
+    static final String SET_UP =
+        """
+        ip link add eth0 type veth peer name eth1
+        for link in lo eth0 eth1; do ip link set $link up; done
+        ip address add 10.99.0.1/24 dev eth0
+        ip address add 10.99.1.1/24 dev eth1
+        exec "$@"
+        """;
+
+    public static void main(String[] args) throws Exception {
+      // Linux may report a new link as connected only a second later.
+      for (String link : List.of("eth0", "eth1")) {
+        Lab.poll(() -> String.valueOf(NetworkInterface.getByName(link).isUp()), "true"::equals);
+      }
+      try (Machines machines = new Machines(Path.of(args[0]))) {
+        DockerCli m1 = machines.start("m1", "0.0.0.0:0");
+        assertThat(m1.run("swarm", "init").err())
+            .contains("multiple addresses", "--advertise-addr");
+        assertThat(m1.run("swarm", "init", "--advertise-addr", "eth1").ok())
+            .contains("--token SWMTKN");
+        String format = "the manager is at {{.ManagerStatus.Addr}}";
+        System.out.println(m1.run("node", "inspect", "self", "--format", format).ok());
+      }
     }
-    assertThat(m1.run("swarm", "init", "--advertise-addr", "lo").ok()).contains("--token SWMTKN");
-    assertThat(m1.run("node", "inspect", "self", "--format", "{{.ManagerStatus.Addr}}").ok())
-        .startsWith("127.0.0.1:");
   }
 
   @Test
