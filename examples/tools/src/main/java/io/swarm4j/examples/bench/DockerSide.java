@@ -62,11 +62,14 @@ final class DockerSide implements AutoCloseable {
     return new ZerodepDockerHttpClient.Builder().dockerHost(URI.create(address)).build();
   }
 
-  /** Creates the service and waits until all its tasks are running. */
+  /**
+   * Creates the service and waits until all its tasks are running. A label makes Swarm4J drain a
+   * node in the same way as Docker, instead of moving the tasks gradually.
+   */
   void create(int replicas) {
     docker(
         "service create -d --no-resolve-image --update-parallelism 0 --update-monitor 1ms"
-            + " --restart-delay 0s --name "
+            + " --restart-delay 0s --label swarm4j.moves.on-drain=at-once --name "
             + name
             + " --replicas "
             + replicas
