@@ -112,8 +112,12 @@ final class FailingWrites {
       withFault(
           () -> {
             operate(members);
-            members.heal();
-            members.assertLedgerOn(victim);
+            // The failing call may come only after the victim has become ready.
+            ThreeMembers.eventually(
+                () -> {
+                  members.heal();
+                  members.assertLedgerNowOn(victim);
+                });
           });
       members.heal();
       members.write();

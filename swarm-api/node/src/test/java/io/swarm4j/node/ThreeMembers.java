@@ -149,11 +149,11 @@ final class ThreeMembers implements AutoCloseable {
   }
 
   void assertLedgerOn(int member) {
-    eventually(
-        () ->
-            assertThat(records(member).list())
-                .extracting(each -> each.name())
-                .containsAll(confirmed));
+    eventually(() -> assertLedgerNowOn(member));
+  }
+
+  void assertLedgerNowOn(int member) {
+    assertThat(records(member).list()).extracting(each -> each.name()).containsAll(confirmed);
   }
 
   @Override
