@@ -19,7 +19,7 @@ jobs:
       matrix:
         part: [fast, full, integration, systemd, samples, kubernetes, windows, storage, kernel]
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: ${{ github.event_name == 'schedule' && 330 || 150 }} # The weekly variants take hours.
     env:
       SWARM4J_WEEKLY: ${{ github.event_name == 'schedule' }}
     # The check installs Debian packages, and runs Docker Engines in network namespaces.
