@@ -527,9 +527,19 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
                     + " has a free manager position for this member");
           }
           boolean formed = reply.standing().phase() == Phase.FORMED;
-          enterSwarm(
-              formed,
-              () -> node.join(at(ownAddress), Joining.Result.of(pair, admission), this::prepare));
+          try (JoinWatch watch = new JoinWatch(loop, this)) {
+            NodeOperations.Preparation watched =
+                fresh -> {
+                  prepare(fresh);
+                  if (!formed) {
+                    watch.start(fresh::abandonJoin);
+                  }
+                };
+            enterSwarm(
+                formed,
+                () -> node.join(at(ownAddress), Joining.Result.of(pair, admission), watched));
+          }
+
           if (formed) {
             confirmFormation();
           }

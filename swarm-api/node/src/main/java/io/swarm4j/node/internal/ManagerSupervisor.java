@@ -17,9 +17,11 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
 import io.swarm4j.store.FollowedState;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -79,6 +81,8 @@ final class ManagerSupervisor {
   private final NodeDirectory directory;
   private final OwnCredentials own;
   private final LeaderCalls calls;
+  private final CompletableFuture<UnavailableException> abandonedJoin = new CompletableFuture<>();
+
   private final FollowedState state;
   private final Loops loops;
   private final Assembly assembly;
@@ -197,10 +201,13 @@ final class ManagerSupervisor {
     Duration limit = FIRST_CONTACT_TIMEOUT;
     while (true) {
       try {
-        Joining.await(announce(part, limit));
+        CompletableFuture<Done> added = announce(part, limit).toCompletableFuture();
+        Callbacks.thenAccept(abandonedJoin, added::completeExceptionally);
+        Joining.await(added);
+
         return;
       } catch (UnavailableException late) {
-        if (calls.isClosed()) {
+        if (calls.isClosed() || abandonedJoin.isDone()) {
           throw late;
         }
         if (limit.equals(CATCH_UP_LIMIT) || !part.hasKnownLeader()) {
@@ -214,6 +221,11 @@ final class ManagerSupervisor {
         limit = CATCH_UP_LIMIT;
       }
     }
+  }
+
+  /** Makes {@link #awaitGroupMembership} fail. This has no effect if the manager has been added. */
+  void abandonJoin(String reason) {
+    abandonedJoin.complete(new UnavailableException(reason));
   }
 
   /**

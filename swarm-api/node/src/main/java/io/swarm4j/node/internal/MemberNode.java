@@ -531,6 +531,11 @@ public final class MemberNode implements AutoCloseable {
     supervisor.awaitGroupMembership(part);
   }
 
+  /** Makes {@link #awaitGroupMembership} fail. This has no effect if the manager has been added. */
+  public void abandonJoin(String reason) {
+    supervisor.abandonJoin(reason);
+  }
+
   private SwarmOptions engineOptions() {
     return engineOptions(settings, audit);
   }
