@@ -291,14 +291,14 @@ class SwarmModeDifferenceTest {
             "{{.Name}} {{.DesiredState}}",
             "pay"));
 
+    // Docker omits the status until it has begun the update.
+    String update = "{{if .UpdateStatus}}{{.UpdateStatus.State}}{{end}}";
     side.docker(
         "service", "update", "-d", "--no-resolve-image", "--image", "127.0.0.1:1/payroll:2", "pay");
-    seen.add(side.until("completed", "service", "inspect", "-f", "{{.UpdateStatus.State}}", "pay"));
+    seen.add(side.until("completed", "service", "inspect", "-f", update, "pay"));
     seen.add(sorted(side.docker("service", "ps", "--format", states, "pay")));
     side.docker("service", "rollback", "-d", "pay");
-    seen.add(
-        side.until(
-            "rollback_completed", "service", "inspect", "-f", "{{.UpdateStatus.State}}", "pay"));
+    seen.add(side.until("rollback_completed", "service", "inspect", "-f", update, "pay"));
     seen.add(
         normal(
             side.docker(
