@@ -8,7 +8,6 @@ import java.util.EnumSet;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.grpc.server.GrpcServices;
-import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.DelegatingSslContext;
@@ -39,7 +38,7 @@ record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
   private SslContext context() {
     SslProvider provider = TlsProvider.available();
     SslContextBuilder builder =
-        GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keys()), provider)
+        TlsProvider.configure(SslContextBuilder.forServer(tls.keys()))
             .trustManager(tls.trust())
             .clientAuth(ClientAuth.REQUIRE);
     try {

@@ -195,11 +195,10 @@ final class RatisSettings {
       if (tls != null) {
         GrpcConfigKeys.TLS.setConf(
             parameters,
-            GrpcTlsConfig.newBuilder()
+            TlsProvider.configure(GrpcTlsConfig.newBuilder())
                 .setKeyManager(tls.keys())
                 .setTrustManager(tls.trust())
                 .setMutualTls(true)
-                .setSslProvider(TlsProvider.available())
                 .build());
         authenticator = new PeerAuthenticator(tls);
       }

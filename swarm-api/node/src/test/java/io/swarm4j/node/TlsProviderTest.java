@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,13 +23,24 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(180)
 class TlsProviderTest {
+  private static final String CHACHA20 = "TLS_CHACHA20_POLY1305_SHA256";
+
   @TempDir Path root;
 
   @Test
-  void membersDoNotLoadTheNativeTlsLibraryByDefault() throws Exception {
+  void membersUseChaCha20WithoutTheNativeTlsLibraryByDefault() throws Exception {
     assertThat(OwnJvm.run(Members.class, root, "-Xlog:library"))
-        .contains("3 nodes with JDK")
+        .contains("3 nodes with JDK", "cipher suites [" + CHACHA20 + "]")
         .doesNotContain("tcnative");
+  }
+
+  @Test
+  void membersUseAesIfTheSecurityPolicyForbidsChaCha20() throws Exception {
+    Path policy =
+        Files.writeString(root.resolve("java.security"), "jdk.tls.disabledAlgorithms=" + CHACHA20);
+
+    assertThat(OwnJvm.run(Members.class, root, "-Djava.security.properties=" + policy))
+        .contains("3 nodes with JDK", "cipher suites [TLS_AES_128_GCM_SHA256]");
   }
 
   @Test
@@ -60,11 +77,27 @@ class TlsProviderTest {
   }
 
   static final class Members {
+    /** The JDK reports each completed handshake to this logger. */
+    private static final Logger SECURITY_EVENTS = Logger.getLogger("jdk.event.security");
+
     public static void main(String[] args) {
+      Set<String> suites = new ConcurrentSkipListSet<>();
+      SECURITY_EVENTS.setLevel(Level.FINE);
+      SECURITY_EVENTS.setFilter(
+          event -> {
+            if (event.getMessage().contains("TLSHandshake")) {
+              Stream.of(event.getParameters())
+                  .map(String::valueOf)
+                  .filter(value -> value.startsWith("TLS_"))
+                  .forEach(suites::add);
+            }
+            return false;
+          });
       try (TestCluster cluster = new TestCluster(Path.of(args[0]), 3)) {
         List<SwarmNode> all = cluster.startAll();
         int nodes = all.get(2).swarm().nodes().list().size();
         System.out.println(nodes + " nodes with " + TlsProvider.available());
+        System.out.println("cipher suites " + suites);
       }
     }
   }

@@ -1,9 +1,14 @@
 package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.model.SwarmException;
+import java.util.List;
 import java.util.Locale;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 
 /**
  * Selects the TLS implementation for connections between nodes. The choice must be explicit,
@@ -13,7 +18,44 @@ public final class TlsProvider {
 
   private static final String PROPERTY = "swarm4j.tls.provider";
 
+  /**
+   * The cipher suites of the JDK's provider, in the order of preference. The JDK uses the
+   * processor's AES instructions only in code that the optimizing compiler has compiled. In a JVM
+   * that is new or runs without that compiler, AES-GCM is several times slower than ChaCha20, and
+   * one large log entry delays the heartbeats behind it until the leader steps down.
+   */
+  private static final List<String> JDK_CIPHERS =
+      List.of("TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
+
   private TlsProvider() {}
+
+  /** Sets the provider and the cipher suites for a connection that carries heartbeats. */
+  public static SslContextBuilder configure(SslContextBuilder builder) {
+    SslProvider provider = available();
+    GrpcSslContexts.configure(builder, provider);
+    return provider == SslProvider.JDK
+        ? builder.ciphers(JDK_CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+        : builder;
+  }
+
+  /**
+   * Sets the provider for a connection that carries the traffic of tasks. Such a connection prefers
+   * AES-GCM, which is about ten times faster than ChaCha20 once the JVM has optimized it.
+   */
+  public static SslContextBuilder configureForThroughput(SslContextBuilder builder) {
+    return GrpcSslContexts.configure(builder, available());
+  }
+
+  /** Sets the provider and the cipher suites for the connections that Ratis opens. */
+  public static GrpcTlsConfig.Builder configure(GrpcTlsConfig.Builder builder) {
+    SslProvider provider = available();
+    builder.setSslProvider(provider);
+    return provider == SslProvider.JDK
+        ? builder
+            .setCipherSuites(JDK_CIPHERS)
+            .setCipherSuiteFilter(SupportedCipherSuiteFilter.INSTANCE)
+        : builder;
+  }
 
   /**
    * Returns the provider that the system property {@code swarm4j.tls.provider} names. The default

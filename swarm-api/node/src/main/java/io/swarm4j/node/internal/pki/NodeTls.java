@@ -25,7 +25,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
@@ -69,9 +68,16 @@ public final class NodeTls {
    * separately.
    */
   public static SslContext server(Source own) {
-    return build(
-        SslContextBuilder.forServer(new OwnKey(own)).clientAuth(ClientAuth.OPTIONAL),
-        new TrustAnyCertificate());
+    return build(TlsProvider.configure(serverBuilder(own)), new TrustAnyCertificate());
+  }
+
+  /** Returns a context like that of {@link #server}, for the traffic of tasks. */
+  public static SslContext relayServer(Source own) {
+    return build(TlsProvider.configureForThroughput(serverBuilder(own)), new TrustAnyCertificate());
+  }
+
+  private static SslContextBuilder serverBuilder(Source own) {
+    return SslContextBuilder.forServer(new OwnKey(own)).clientAuth(ClientAuth.OPTIONAL);
   }
 
   /**
@@ -83,11 +89,14 @@ public final class NodeTls {
   }
 
   /**
-   * Returns a client context that accepts the node that the channel's authority names, whatever its
-   * role.
+   * Returns a client context for the traffic of tasks. It accepts the node that the channel's
+   * authority names, whatever its role.
    */
   public static SslContext peer(Source own, Time time) {
-    return client(new OwnKey(own), new NodesOfMySwarm(new PeerVerifier(own, time)));
+    return build(
+        TlsProvider.configureForThroughput(SslContextBuilder.forClient())
+            .keyManager(new OwnKey(own)),
+        new NodesOfMySwarm(new PeerVerifier(own, time)));
   }
 
   /**
@@ -111,16 +120,13 @@ public final class NodeTls {
 
   private static SslContext client(
       @Nullable X509ExtendedKeyManager key, X509ExtendedTrustManager trust) {
-    SslContextBuilder builder = SslContextBuilder.forClient();
+    SslContextBuilder builder = TlsProvider.configure(SslContextBuilder.forClient());
     return build(key == null ? builder : builder.keyManager(key), trust);
   }
 
   private static SslContext build(SslContextBuilder builder, X509ExtendedTrustManager trust) {
     try {
-      return GrpcSslContexts.configure(builder, TlsProvider.available())
-          .protocols(TLS)
-          .trustManager(trust)
-          .build();
+      return builder.protocols(TLS).trustManager(trust).build();
     } catch (SSLException unfit) {
       throw new SwarmException("TLS cannot be set up", unfit);
     }

@@ -86,7 +86,7 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
             .build();
     server =
         limits
-            .serverBuilder(address, NodeTls.server(own))
+            .serverBuilder(address, NodeTls.relayServer(own))
             .bossEventLoopGroup(loops.group())
             .workerEventLoopGroup(loops.group())
             .channelType(loops.listening())
