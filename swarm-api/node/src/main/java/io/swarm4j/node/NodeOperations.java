@@ -209,7 +209,8 @@ final class NodeOperations {
     } else {
       LOG.warn(
           "this node keeps its log, because the swarm may already count it as a voter; it"
-              + " completes the join when it is started again");
+              + " completes the join when it is started again, unless it is a member of a new"
+              + " cluster that starts over");
     }
   }
 

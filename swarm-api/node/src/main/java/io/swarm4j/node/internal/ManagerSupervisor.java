@@ -82,7 +82,6 @@ final class ManagerSupervisor {
   private final OwnCredentials own;
   private final LeaderCalls calls;
   private final CompletableFuture<UnavailableException> abandonedJoin = new CompletableFuture<>();
-
   private final FollowedState state;
   private final Loops loops;
   private final Assembly assembly;
@@ -204,7 +203,6 @@ final class ManagerSupervisor {
         CompletableFuture<Done> added = announce(part, limit).toCompletableFuture();
         Callbacks.thenAccept(abandonedJoin, added::completeExceptionally);
         Joining.await(added);
-
         return;
       } catch (UnavailableException late) {
         if (calls.isClosed() || abandonedJoin.isDone()) {
