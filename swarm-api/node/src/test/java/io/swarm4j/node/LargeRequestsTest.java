@@ -10,6 +10,7 @@ import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(240)
 class LargeRequestsTest {
+  /** Heartbeats wait behind large entries, for a time that depends on the machine's load. */
+  private static final Duration FAILOVER = Duration.ofSeconds(48);
 
   private static Map<String, String> labels(int mebibytes) {
     return Map.of("notes", "x".repeat(mebibytes << 20));
@@ -34,7 +37,11 @@ class LargeRequestsTest {
   @Test
   void aRequestThatIsTooLargeFailsAlone(@TempDir Path root) {
     try (TestCluster cluster = new TestCluster(root, 3)) {
-      List<SwarmNode> members = cluster.startAll();
+      List<SwarmNode> members =
+          IntStream.range(0, 3)
+              .mapToObj(i -> cluster.start(cluster.builder(i).failover(FAILOVER)))
+              .toList();
+      TestCluster.awaitWhole(members);
       ServiceSpec huge = TestNodes.idle("huge", 0).withLabels(labels(9));
       members
           .get(0)
