@@ -2,7 +2,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
@@ -21,21 +23,36 @@ final class FormerFactories {
   private FormerFactories() {}
 
   public static void main(String[] args) throws IOException {
-    List<String> javac = new ArrayList<>(List.of("-d", args[1], "-cp", args[2], "--release", "17"));
-    javac.addAll(List.of("-g", "-proc:none", "-encoding", "UTF-8", "-XDstringConcat=inline"));
+    Set<String> outdated = new LinkedHashSet<>();
     for (String entry : args[3].strip().split("\\s+")) {
       String[] parts = entry.split(":", 2);
-      Path source = Path.of(args[0], parts[0].replace('.', '/') + "Builder.java");
+      String builder = parts[0].replace('.', '/') + "Builder";
+      Path source = Path.of(args[0], builder + ".java");
       String record = parts[0].substring(parts[0].lastIndexOf('.') + 1);
       String text = Files.readString(source);
       String factory = factory(record, parameters(record, text), Integer.parseInt(parts[1]));
-      if (!text.contains(factory)) {
+      boolean missing = !text.contains(factory);
+      if (missing) {
         Files.writeString(source, text.substring(0, text.lastIndexOf('}')) + factory + "}\n");
       }
-      javac.add(source.toString());
+      // The source is also newer if an earlier build was interrupted before it had compiled it.
+      if (missing || isNewer(source, Path.of(args[1], builder + ".class"))) {
+        outdated.add(source.toString());
+      }
     }
+    if (outdated.isEmpty()) {
+      return; // Rewriting a class would make Maven compile every module that depends on this one.
+    }
+    List<String> javac = new ArrayList<>(List.of("-d", args[1], "-cp", args[2], "--release", "17"));
+    javac.addAll(List.of("-g", "-proc:none", "-encoding", "UTF-8", "-XDstringConcat=inline"));
+    javac.addAll(outdated);
     System.exit(
         ToolProvider.getSystemJavaCompiler().run(null, null, null, javac.toArray(String[]::new)));
+  }
+
+  private static boolean isNewer(Path source, Path compiled) throws IOException {
+    return !Files.exists(compiled)
+        || Files.getLastModifiedTime(source).compareTo(Files.getLastModifiedTime(compiled)) > 0;
   }
 
   /** Returns the parameter declarations (type and name) of the generated factory method. */
