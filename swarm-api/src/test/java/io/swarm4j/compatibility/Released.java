@@ -22,7 +22,7 @@ import java.util.zip.ZipInputStream;
  * @param version the version number, which is also the name of the resource directory
  */
 record Released(String version) {
-  static final Released LATEST = new Released("0.7.0");
+  static final Released LATEST = new Released("0.8.0");
 
   static List<Released> all() {
     return List.of(
@@ -32,6 +32,7 @@ record Released(String version) {
         new Released("0.4.0"),
         new Released("0.5.0"),
         new Released("0.6.0"),
+        new Released("0.7.0"),
         LATEST);
   }
 
@@ -68,6 +69,10 @@ record Released(String version) {
 
   static List<Released> sinceLevel7() {
     return sinceLevel(7);
+  }
+
+  static List<Released> sinceLevel8() {
+    return sinceLevel(8);
   }
 
   InputStream open(String name) {

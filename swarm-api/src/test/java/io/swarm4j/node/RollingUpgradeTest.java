@@ -210,7 +210,7 @@ class RollingUpgradeTest {
    */
   static List<String> releases() {
     return List.of(
-        System.getProperty("swarm4j.upgrade.from", Repetitions.of("0.7.0", "0.7.0,0.1.0"))
+        System.getProperty("swarm4j.upgrade.from", Repetitions.of("0.8.0", "0.8.0,0.1.0"))
             .split(","));
   }
 
