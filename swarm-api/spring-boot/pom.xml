@@ -78,6 +78,12 @@
 
     <dependency>
       <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
       <artifactId>swarm-node</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
@@ -88,4 +94,21 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <properties>
+            <!-- The extension that captures the output in other modules would make Spring's OutputCapture see each line twice. -->
+            <configurationParameters>
+              junit.jupiter.execution.timeout.testable.method.default = 300 s
+              junit.jupiter.execution.timeout.mode = disabled_on_debug
+            </configurationParameters>
+          </properties>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -3,6 +3,7 @@ package io.swarm4j.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.swarm4j.testing.TestJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -134,14 +135,10 @@ class DocumentedCodeTest {
     Path log = folder.resolve("log.txt");
 
     Process program =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dlogback.configurationFile=logback.xml", // This one logs to standard error.
-                "-cp",
-                folder + File.pathSeparator + System.getProperty("java.class.path"),
-                name)
+        TestJvm.of(name)
+            .options("-Dlogback.configurationFile=logback.xml") // This one logs to standard error.
+            .classPath(folder + File.pathSeparator + System.getProperty("java.class.path"))
+            .process()
             .directory(folder.toFile())
             .redirectOutput(output.toFile())
             .redirectError(log.toFile())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.Feature;
+import io.swarm4j.testing.TestJvm;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,19 +43,10 @@ class NodeCommandTest {
   private Process start(String... arguments) throws Exception {
     List<String> command =
         new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "node",
-                "--listen",
-                "127.0.0.1:0",
-                "--runtime",
-                "process"));
+            TestJvm.of(Main.class)
+                .options("-Xmx256m")
+                .arguments("node", "--listen", "127.0.0.1:0", "--runtime", "process")
+                .command());
     command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();

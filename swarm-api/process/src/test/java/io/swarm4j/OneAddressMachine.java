@@ -12,6 +12,7 @@ import io.swarm4j.model.Placement;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.process.ProcessRuntime;
+import io.swarm4j.testing.TestJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -106,13 +107,7 @@ final class OneAddressMachine {
         spec.task()
             .container()
             .withEnv(Map.of("STOCK", "stock:3000"))
-            .withCommand(
-                List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1",
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    Program.class.getName()));
+            .withCommand(TestJvm.of(Program.class).command());
     return spec.withTask(
         spec.task()
             .withContainer(container)

@@ -3,6 +3,7 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.testing.Surroundings;
+import io.swarm4j.testing.TestJvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,21 +30,10 @@ class OneAddressTest {
         Files.isWritable(Path.of("/proc/sys/kernel/hostname")) && Files.exists(Path.of("/sbin/ip")),
         "Linux, root and iproute2");
     Process machine =
-        new ProcessBuilder(
-                List.of(
-                    "unshare",
-                    "--net",
-                    "sh",
-                    "-c",
-                    MACHINE,
-                    "sh",
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-Xmx256m",
-                    "-XX:+UseSerialGC",
-                    "-XX:TieredStopAtLevel=1",
-                    "-cp",
-                    System.getProperty("java.class.path"),
-                    OneAddressMachine.class.getName()))
+        TestJvm.of(OneAddressMachine.class)
+            .under(List.of("unshare", "--net", "sh", "-c", MACHINE, "sh"))
+            .options("-Xmx256m")
+            .process()
             .redirectErrorStream(true)
             .start();
     String output = new String(machine.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -13,6 +13,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.testing.TestJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -293,15 +294,11 @@ class ContainerKindTest {
   @Test
   void theNextRunRemovesWhatAKilledJvmHasLeftButSparesALiveOne() throws Exception {
     Process victim =
-        new ProcessBuilder(
-                ProcessHandle.current().info().command().orElseThrow(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "-DDOCKER_HOST=" + ENGINE.host().uri(),
-                "-Dswarm4j.helper-image=" + ENGINE.image(),
-                Victim.class.getName(),
-                ENGINE.image())
+        TestJvm.of(Victim.class)
+            .options(
+                "-DDOCKER_HOST=" + ENGINE.host().uri(), "-Dswarm4j.helper-image=" + ENGINE.image())
+            .arguments(ENGINE.image())
+            .process()
             .redirectErrorStream(true)
             .start();
     try {

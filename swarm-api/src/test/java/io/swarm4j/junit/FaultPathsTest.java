@@ -15,6 +15,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.testing.TestJvm;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
@@ -73,19 +74,15 @@ class FaultPathsTest {
     String translation = " PREROUTING -d 192.0.2.254 -j DNAT --to " + ENGINE.host().address();
     ENGINE.host().shell("iptables -t nat -I" + translation);
     Process tests =
-        new ProcessBuilder(
-                "nsenter",
-                "--net=" + ENGINE.host().network(),
-                ProcessHandle.current().info().command().orElseThrow(),
+        TestJvm.of(OnHost.class)
+            .under(List.of("nsenter", "--net=" + ENGINE.host().network()))
+            .options(
                 "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
                 "-DDOCKER_HOST=" + ENGINE.host().uri(),
                 "-Dswarm4j.helper-image=" + ENGINE.image(),
                 "-DBASE=" + ENGINE.image(),
-                "-Dhost.address=" + ENGINE.host().address(),
-                OnHost.class.getName())
+                "-Dhost.address=" + ENGINE.host().address())
+            .process()
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.swarm4j.testing.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,16 +66,10 @@ class NativeImageTest {
     Path errors = folder.resolve("errors.txt");
     Path output = folder.resolve("output.txt");
     Process program =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-javaagent:" + agent,
-                "-cp",
-                System.getProperty("java.class.path"),
-                EmbeddedProgram.class.getName(),
-                folder.toString())
+        TestJvm.of(EmbeddedProgram.class)
+            .options("-Xmx256m", "-javaagent:" + agent)
+            .arguments(folder.toString())
+            .process()
             .redirectOutput(output.toFile())
             .redirectError(errors.toFile())
             .start();

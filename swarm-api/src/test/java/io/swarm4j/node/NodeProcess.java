@@ -1,12 +1,12 @@
 package io.swarm4j.node;
 
+import io.swarm4j.testing.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Controls a process that runs {@link NodeProgram}. */
@@ -52,18 +52,12 @@ final class NodeProcess implements AutoCloseable {
   }
 
   private List<String> command() {
-    List<String> words = new ArrayList<>(prefix);
-    words.addAll(
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx192m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            classPath,
-            NodeProgram.class.getName()));
-    words.addAll(arguments);
-    return words;
+    return TestJvm.of(NodeProgram.class)
+        .under(prefix)
+        .options("-Xmx192m")
+        .classPath(classPath)
+        .arguments(arguments)
+        .command();
   }
 
   /** Starts or restarts the process. Call {@link #awaitReady} to wait for it. */

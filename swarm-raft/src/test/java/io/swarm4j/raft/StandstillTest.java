@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.testing.TestJvm;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -39,13 +40,9 @@ class StandstillTest {
   @Test
   void leaderKeepsItsLeadershipAfterAProcessPause() throws Exception {
     Process child =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Leading.class.getName(),
-                directory.toString())
+        TestJvm.of(Leading.class)
+            .arguments(directory.toString())
+            .process()
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     try (BufferedReader output = child.inputReader(UTF_8)) {

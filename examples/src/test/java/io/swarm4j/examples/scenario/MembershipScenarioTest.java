@@ -7,6 +7,7 @@ import io.swarm4j.testing.DockerCli.Said;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.Surroundings;
+import io.swarm4j.testing.TestJvm;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,22 +83,11 @@ class MembershipScenarioTest {
     Surroundings.require(
         Files.isWritable(Path.of("/proc/sys/kernel/hostname")) && Files.exists(Path.of("/sbin/ip")),
         "Linux, root and iproute2");
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command =
-        List.of(
-            "unshare",
-            "--net",
-            "sh",
-            "-ec",
-            TwoAddresses.SET_UP,
-            "sh",
-            java,
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            TwoAddresses.class.getName(),
-            folder.toString());
+        TestJvm.of(TwoAddresses.class)
+            .under(List.of("unshare", "--net", "sh", "-ec", TwoAddresses.SET_UP, "sh"))
+            .arguments(folder.toString())
+            .command();
 
     assertThat(DockerHosts.run(command)).contains("the manager is at 10.99.1.1:");
   }

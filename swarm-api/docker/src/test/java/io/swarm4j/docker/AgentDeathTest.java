@@ -10,6 +10,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.Feature;
+import io.swarm4j.testing.TestJvm;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -66,15 +67,9 @@ class AgentDeathTest {
   }
 
   private Process live(String engine, int replicas) throws Exception {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            Life.class.getName(),
-            engine,
-            dir.resolve("data").toString(),
-            Integer.toString(replicas))
+    return TestJvm.of(Life.class)
+        .arguments(engine, dir.resolve("data").toString(), Integer.toString(replicas))
+        .process()
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
   }

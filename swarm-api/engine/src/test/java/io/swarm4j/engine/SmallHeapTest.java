@@ -3,6 +3,7 @@ package io.swarm4j.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.testing.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -180,14 +181,13 @@ class SmallHeapTest {
     private final URI uri;
 
     Manager(String... arguments) throws IOException {
-      List<String> command = new ArrayList<>();
-      command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      command.addAll(List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError"));
-      command.add(collector);
-      command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-      command.add(SmallManager.class.getName());
-      command.addAll(List.of(arguments));
-      process = new ProcessBuilder(command).redirectErrorStream(true).start();
+      process =
+          TestJvm.of(SmallManager.class)
+              .options("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", collector)
+              .arguments(arguments)
+              .process()
+              .redirectErrorStream(true)
+              .start();
       processes.add(process);
       new Thread(this::readOutput).start();
       hello = answer().split(" ", -1);

@@ -13,6 +13,7 @@ import com.sun.jdi.event.ClassPrepareEvent;
 import com.sun.jdi.event.Event;
 import com.sun.jdi.event.EventSet;
 import com.sun.jdi.request.ClassPrepareRequest;
+import io.swarm4j.testing.TestJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -57,17 +58,11 @@ final class CrashImages {
     socket.get("localAddress").setValue("127.0.0.1");
     String port = connector.startListening(socket).replaceFirst(".*:", "");
     List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-agentlib:jdwp=transport=dt_socket,address=127.0.0.1:" + port,
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName(),
-                directory.toString()));
-    command.addAll(arguments);
+        TestJvm.of(main)
+            .options("-agentlib:jdwp=transport=dt_socket,address=127.0.0.1:" + port)
+            .arguments(directory.toString())
+            .arguments(arguments)
+            .command();
     Path output = directory.resolveSibling("output");
     Process process =
         new ProcessBuilder(command)

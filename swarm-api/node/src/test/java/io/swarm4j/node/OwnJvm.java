@@ -1,9 +1,9 @@
 package io.swarm4j.node;
 
+import io.swarm4j.testing.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Runs test code in a separate JVM, for settings that a JVM reads only once. */
@@ -24,16 +24,8 @@ public final class OwnJvm {
   /** Runs a main class as {@link #run} does, with a wrapper command in front of {@code java}. */
   static String runUnder(List<String> wrapper, Class<?> main, Path directory, String... options)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(wrapper);
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of(
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path")));
-    command.addAll(List.of(options));
-    command.addAll(List.of(main.getName(), directory.toString()));
+    List<String> command =
+        TestJvm.of(main).under(wrapper).options(options).arguments(directory.toString()).command();
     Path output = directory.resolve("output");
     Process process =
         new ProcessBuilder(command)

@@ -1,6 +1,6 @@
 package io.swarm4j.process;
 
-import java.nio.file.Path;
+import io.swarm4j.testing.TestJvm;
 import java.util.List;
 
 /** Builds the commands that run Java test programs. */
@@ -9,12 +9,6 @@ final class JavaPrograms {
 
   /** Returns the command that runs a main class on the test class path. */
   static List<String> command(Class<?> program) {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1",
-        "-Xmx64m",
-        "-cp",
-        System.getProperty("java.class.path"),
-        program.getName());
+    return TestJvm.of(program).options("-Xmx64m").command();
   }
 }

@@ -3,6 +3,7 @@ package io.swarm4j.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.testing.TestJvm;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -65,17 +66,10 @@ class RestartCommandTest {
   @Test
   void theSocketOutlastsALackOfFileDescriptors() throws IOException {
     Process node =
-        new ProcessBuilder(
-                "sh",
-                "-c",
-                "ulimit -n 512 && exec \"$@\"",
-                "sh",
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ExhaustedNode.class.getName(),
-                folder.resolve("s").toString())
+        TestJvm.of(ExhaustedNode.class)
+            .under(List.of("sh", "-c", "ulimit -n 512 && exec \"$@\"", "sh"))
+            .arguments(folder.resolve("s").toString())
+            .process()
             .start();
     try {
       assertThat(node.inputReader(UTF_8).lines().anyMatch("recovered"::equals)).isTrue();

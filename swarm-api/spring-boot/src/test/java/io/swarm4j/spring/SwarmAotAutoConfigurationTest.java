@@ -3,6 +3,7 @@ package io.swarm4j.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.node.TestCluster;
+import io.swarm4j.testing.TestJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,25 +28,21 @@ class SwarmAotAutoConfigurationTest {
   @Test
   void thePropertiesAtRunTimeMakeItAMember() throws Exception {
     String shop = AotShop.class.getName();
-    java(
-        SpringApplicationAotProcessor.class.getName(),
-        shop,
-        "sources",
-        "classes",
-        "classes",
-        "a",
-        "b");
+    run(
+        TestJvm.of(SpringApplicationAotProcessor.class)
+            .arguments(shop, "sources", "classes", "classes", "a", "b"));
     compile();
     List<String> members = TestCluster.freeAddresses(3);
 
     assertThat(
-            java(
-                "-Dspring.aot.enabled=true",
-                shop,
-                "--swarm4j.data-directory=data",
-                "--swarm4j.cluster.secret=" + TestCluster.SECRET,
-                "--swarm4j.cluster.members=" + String.join(",", members),
-                "--swarm4j.cluster.listen=" + members.get(0)))
+            run(
+                TestJvm.of(shop)
+                    .options("-Dspring.aot.enabled=true")
+                    .arguments(
+                        "--swarm4j.data-directory=data",
+                        "--swarm4j.cluster.secret=" + TestCluster.SECRET,
+                        "--swarm4j.cluster.members=" + String.join(",", members),
+                        "--swarm4j.cluster.listen=" + members.get(0))))
         .contains("AOT-processed", "waits for")
         .doesNotContain("is alone");
   }
@@ -73,15 +70,12 @@ class SwarmAotAutoConfigurationTest {
         .isZero();
   }
 
-  private String java(String... arguments) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath()));
-    command.addAll(List.of(arguments));
+  private String run(TestJvm jvm) throws IOException, InterruptedException {
     Path output = folder.resolve("output");
     Process process =
-        new ProcessBuilder(command)
+        jvm.options("-Xmx256m")
+            .classPath(classPath())
+            .process()
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())

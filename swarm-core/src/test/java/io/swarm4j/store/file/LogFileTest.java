@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.testing.TestJvm;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -274,12 +275,9 @@ class LogFileTest {
   /** Opens the log in another JVM, and returns that JVM's output. */
   private String openElsewhere() throws Exception {
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                OpenElsewhere.class.getName(),
-                directory().toString())
+        TestJvm.of(OpenElsewhere.class)
+            .arguments(directory().toString())
+            .process()
             .redirectErrorStream(true)
             .start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

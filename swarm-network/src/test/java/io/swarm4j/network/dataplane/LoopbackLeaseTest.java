@@ -9,6 +9,7 @@ import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.testing.Surroundings;
+import io.swarm4j.testing.TestJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -123,13 +124,9 @@ class LoopbackLeaseTest {
   @Test
   void aKilledProcessLosesItsBlock() throws Exception {
     Process process =
-        new ProcessBuilder(
-                ProcessHandle.current().info().command().orElseThrow(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Holder.class.getName(),
-                "110",
-                Integer.toString(lockPort))
+        TestJvm.of(Holder.class)
+            .arguments("110", Integer.toString(lockPort))
+            .process()
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try {

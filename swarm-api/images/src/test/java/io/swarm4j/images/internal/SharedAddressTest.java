@@ -9,9 +9,11 @@ import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.ComposeOptions.Meaning;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.testing.Surroundings;
+import io.swarm4j.testing.TestJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -50,18 +52,9 @@ class SharedAddressTest {
     Surroundings.require(InstalledServersTest.has(new PostgresStandIn(), "postgres"), "PostgreSQL");
     Surroundings.require(InstalledServersTest.has(new RedisStandIn(), "redis"), "Redis or Valkey");
     Process machine =
-        new ProcessBuilder(
-                "unshare",
-                "--net",
-                "sh",
-                "-c",
-                ONE_ADDRESS,
-                "sh",
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Inside.class.getName())
+        TestJvm.of(Inside.class)
+            .under(List.of("unshare", "--net", "sh", "-c", ONE_ADDRESS, "sh"))
+            .process()
             .redirectErrorStream(true)
             .start();
     String output = new String(machine.getInputStream().readAllBytes(), UTF_8);

@@ -11,6 +11,7 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
 import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import io.swarm4j.testing.DockerHosts;
+import io.swarm4j.testing.TestJvm;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
@@ -200,10 +201,7 @@ class HostWatchTest {
 
   @Test
   void aMonitorDoesNotOutliveANodeThatIsKilled() throws Exception {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String classes = System.getProperty("java.class.path");
-    Process node =
-        new ProcessBuilder(java, "-cp", classes, Node.class.getName(), host.path()).start();
+    Process node = TestJvm.of(Node.class).arguments(host.path()).process().start();
     try {
       await(() -> monitors().size() == 1);
       long monitor = monitors().get(0).pid();
