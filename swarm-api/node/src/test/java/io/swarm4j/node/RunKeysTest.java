@@ -35,6 +35,16 @@ class RunKeysTest {
                   numbers.add(call.run());
                   return "paid";
                 })
+            // A restored swarm waits this long for the runs that the backup shows as active.
+            .customize(
+                "pay",
+                spec ->
+                    spec.withTask(
+                        spec.task()
+                            .withContainer(
+                                spec.task()
+                                    .container()
+                                    .withStopGracePeriod(Duration.ofSeconds(1)))))
             .build();
     return SwarmNode.builder(root.resolve(name))
         .listen("127.0.0.1:0")
