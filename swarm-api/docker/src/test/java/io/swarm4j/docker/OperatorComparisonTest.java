@@ -88,6 +88,15 @@ class OperatorComparisonTest {
                             ? Outcome.DOWN
                             : now.equals(id) ? Outcome.KEPT : Outcome.REPLACED);
                   }));
+      if (expected == Outcome.KEPT) {
+        // A replacement that comes late would follow the next few health checks.
+        Polling.throughout(
+            Duration.ofSeconds(3),
+            "the tasks keep their containers",
+            () ->
+                SERVICES.stream()
+                    .allMatch(each -> running.apply(each).equals(containers.get(each))));
+      }
     }
   }
 

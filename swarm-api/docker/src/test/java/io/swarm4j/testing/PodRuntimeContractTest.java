@@ -83,10 +83,17 @@ class PodRuntimeContractTest extends RuntimeContract {
         .contains("no health callback is registered");
   }
 
-  /** A test cannot lower the size at which the log is rotated. */
+  /**
+   * A test cannot lower the size at which the log is rotated, so this checks the limit that the
+   * engine was given. {@link DockerRuntimeContractTest} checks that the engine obeys such a limit.
+   */
   @Test
   @Override
   void keptOutputIsBoundedAndTheLastOfItStays() throws Exception {
+    String id = await(create(TestProgram.SLEEPER).start()).id();
+
+    assertThat(ENGINE.host().docker("inspect", "-f", "{{json .HostConfig.LogConfig.Config}}", id))
+        .contains("\"max-size\":\"10485760\"", "\"max-file\":\"3\"");
     assertThat(run(TestTask.of(program(TestProgram.FLOOD, "5000")))).hasSize(5000);
   }
 }
