@@ -7,6 +7,11 @@ on:
   schedule:
     - cron: '17 3 * * 0'
   workflow_call: # The release workflow runs these jobs first.
+    inputs:
+      weekly:
+        description: Also runs the variants that otherwise run only once a week.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -17,11 +22,11 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [fast, full, integration, systemd, samples, kubernetes, windows, storage, kernel]
+        part: [fast, full, integration, spring, systemd, samples, kubernetes, windows, storage, kernel]
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ github.event_name == 'schedule' && 330 || 150 }} # The weekly variants take hours.
+    timeout-minutes: ${{ (github.event_name == 'schedule' || inputs.weekly) && 330 || 150 }} # The weekly variants take hours.
     env:
-      SWARM4J_WEEKLY: ${{ github.event_name == 'schedule' }}
+      SWARM4J_WEEKLY: ${{ github.event_name == 'schedule' || inputs.weekly == true }}
     # The check installs Debian packages, and runs Docker Engines in network namespaces.
     container:
       image: debian:12
@@ -37,7 +42,7 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - if: matrix.part != 'fast' && matrix.part != 'full' && matrix.part != 'systemd' # The other parts install from conda-forge.
+      - if: matrix.part != 'fast' && matrix.part != 'full' && matrix.part != 'spring' && matrix.part != 'systemd' # The other parts install from conda-forge.
         uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/run ${{ matrix.part }}
       - name: Keep the test reports
