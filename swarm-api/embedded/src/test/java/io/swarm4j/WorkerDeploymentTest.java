@@ -10,10 +10,12 @@ import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.PendingDeletions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -95,6 +97,47 @@ class WorkerDeploymentTest {
     return Workers.builder()
         .version(call.size() + ".0")
         .job("charge", List.copyOf(call.keySet()), run -> "");
+  }
+
+  private void setLevel(int level) {
+    sim.cluster().join(sim.cluster().submit(tx -> tx.put(tx.cluster().withFeatureLevel(level))));
+  }
+
+  private int level() {
+    return swarm.view().cluster().featureLevel();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 7, 8})
+  void deploymentsOfTheApplicationLeaveTheFeatureLevelAlone(int level) {
+    start(1, report("1.0", "0 0 * * *"));
+    setLevel(level);
+
+    deploy(report("1.1", "* * * * *").job("charge", List.of("amount"), call -> ""));
+
+    assertThat(swarm.jobs().call("charge", OLD_CALL, SETTLE)).isEmpty();
+    assertThat(reports()).isPositive();
+    assertThat(level()).isEqualTo(level);
+  }
+
+  @Test
+  void anOperationRaisesTheFeatureLevelOnlyAsFarAsItNeeds() {
+    start(1, report("1.0", "0 0 * * *"));
+    setLevel(6);
+
+    deploy(report("1.1", "@every 1m"));
+    assertThat(level()).isEqualTo(7);
+    swarm.workers().pause("report");
+    assertThat(level()).isEqualTo(8);
+    sim.cluster()
+        .join(
+            sim.cluster()
+                .submit(
+                    tx -> {
+                      PendingDeletions.add(tx, sim.cluster().node("m1"), Scope.DEFAULT, "data");
+                      return true;
+                    }));
+    assertThat(level()).isEqualTo(8);
   }
 
   private int reports() {

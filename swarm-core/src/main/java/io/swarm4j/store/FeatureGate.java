@@ -9,6 +9,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.codec.FeatureLevelException;
 import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.LevelRaise;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,14 +47,19 @@ public final class FeatureGate {
     }
     for (String label : List.of(FenceLabels.SINGLE_WRITER, FenceLabels.ON_DISCONNECT)) {
       if (level < FenceLabels.LEVEL && hasLabel(object, label) && !hasLabel(before, label)) {
-        raise(tx, FenceLabels.LEVEL, "the label " + label + " cannot be used yet");
+        LevelRaise.require(
+            tx,
+            FenceLabels.LEVEL,
+            "the label " + label,
+            "the label " + label + " cannot be used yet");
         return admit(tx, object, null);
       }
     }
     try {
       return older(object, before, level);
     } catch (FeatureLevelException unknown) {
-      raise(tx, unknown.needed(), String.valueOf(unknown.getMessage()));
+      String why = String.valueOf(unknown.getMessage());
+      LevelRaise.require(tx, unknown.needed(), "a write (" + why + ")", why);
       return older(object, null, unknown.needed());
     }
   }
@@ -75,23 +81,8 @@ public final class FeatureGate {
    *     those nodes
    */
   public static void finishUpgrade(Transaction tx) {
-    if (tx.cluster().featureLevel() < FeatureLevel.LATEST) {
-      raise(tx, FeatureLevel.LATEST, "the upgrade cannot be finished");
-    }
-  }
-
-  private static void raise(Transaction tx, int level, String why) {
-    List<String> lagging = FeatureLevel.lagging(tx.nodes(), level);
-    if (!lagging.isEmpty()) {
-      throw new ConflictException(
-          why
-              + ": these nodes do not support feature level "
-              + level
-              + " yet, or are down: "
-              + String.join(", ", lagging)
-              + "; upgrade them, or start those that are down, and try again");
-    }
-    tx.put(tx.cluster().withFeatureLevel(level));
+    LevelRaise.require(
+        tx, FeatureLevel.LATEST, "finishing the upgrade", "the upgrade cannot be finished");
   }
 
   private static boolean hasLabel(@Nullable StoreObject object, String label) {

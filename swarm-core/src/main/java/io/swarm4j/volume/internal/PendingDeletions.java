@@ -8,9 +8,9 @@ import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.store.FeatureGate;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LevelRaise;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class PendingDeletions {
   private static final String KIND = StoredRecord.RESERVED + "deletion.";
 
+  /** The feature level from which all nodes confirm a deletion. */
+  private static final int LEVEL = 4;
+
   private PendingDeletions() {}
 
   /**
@@ -31,9 +34,7 @@ public final class PendingDeletions {
    * @param volume the name of the volume, or an empty string for all volumes of the scope
    */
   public static void add(Transaction tx, NodeId node, String scope, String volume) {
-    // Raises the swarm to the latest feature level first. Otherwise the node could run an older
-    // version of Swarm4J, which would never confirm the deletion.
-    FeatureGate.finishUpgrade(tx);
+    LevelRaise.require(tx, LEVEL, "deleting the data of a volume");
     if (tx.node(node) != null) {
       String name = name(idOf(tx, scope), volume);
       tx.put(StoredRecord.of(Scope.DEFAULT, KIND + node, name, Payload.of(name)));

@@ -2,7 +2,6 @@ package io.swarm4j.internal.workers;
 
 import io.swarm4j.Workers;
 import io.swarm4j.internal.admission.CronCalendar;
-import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Payload;
@@ -17,9 +16,9 @@ import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Change;
-import io.swarm4j.store.FeatureGate;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LevelRaise;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -48,14 +47,7 @@ public final class WorkerPauses implements Reconciler {
 
   /** Raises the swarm to {@link #LEVEL}, or explains why the operation is not possible yet. */
   public static void requireLevel(Transaction tx, String operation) {
-    if (tx.cluster().featureLevel() < LEVEL) {
-      try {
-        FeatureGate.finishUpgrade(tx);
-      } catch (ConflictException lagging) {
-        throw new ConflictException(
-            operation + " needs Swarm4J 0.8.0 on all members, but " + lagging.getMessage());
-      }
-    }
+    LevelRaise.require(tx, LEVEL, operation, operation + " needs Swarm4J 0.8.0 on all members");
   }
 
   /** Pauses a worker, unless it is paused already. */

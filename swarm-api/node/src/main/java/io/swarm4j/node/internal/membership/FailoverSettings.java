@@ -12,6 +12,7 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LevelRaise;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -143,8 +144,7 @@ public final class FailoverSettings implements Reconciler {
                     || FeatureLevel.lagging(tx.nodes(), LEVEL).isEmpty()));
     if (possible && !longest.equals(cluster.spec().failover())) {
       tx.put(
-          cluster
-              .withFeatureLevel(Math.max(LEVEL, cluster.featureLevel()))
+          LevelRaise.raised(cluster, LEVEL, "the failover time")
               .withSpec(apply(cluster.spec(), longest)));
     }
   }

@@ -17,6 +17,7 @@ import io.swarm4j.security.Certificates;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
 import java.security.interfaces.ECKey;
@@ -102,7 +103,7 @@ public final class RootChange implements Reconciler {
               + String.join(", ", lagging)
               + "; upgrade them, or use an EC key");
     }
-    return cluster.withFeatureLevel(RSA_ROOTS);
+    return LevelRaise.raised(cluster, RSA_ROOTS, "a root with an RSA key");
   }
 
   @Override
