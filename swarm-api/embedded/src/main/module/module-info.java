@@ -15,6 +15,7 @@ module io.swarm4j {
       io.swarm4j.spring;
   exports io.swarm4j.internal.api to
       io.swarm4j.engine,
+      io.swarm4j.micrometer,
       io.swarm4j.node;
   exports io.swarm4j.internal.assembly to
       io.swarm4j.node;

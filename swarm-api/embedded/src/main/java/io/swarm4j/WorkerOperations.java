@@ -75,7 +75,9 @@ public interface WorkerOperations {
   JobRun start(String worker, Map<String, String> parameters);
 
   /**
-   * Cancels a run. A run that has already ended is not changed.
+   * Cancels a run. A run that has already ended is not changed. The run's code loses its lease at
+   * once, but is interrupted only after its stop grace period, so it {@linkplain
+   * WorkerStatus.Run#completed may still complete}.
    *
    * @param worker the name of a scheduled worker or a job
    * @param run the number of the run
@@ -86,13 +88,14 @@ public interface WorkerOperations {
   /**
    * Repeats a run that has failed, timed out or was cancelled, even if the worker is paused. The
    * new run has its own number, and the due time, parameters and {@linkplain Call#key key} of that
-   * run.
+   * run. If the code of a scheduled run is still stopping, this method first waits for its end.
    *
    * @param worker the name of a scheduled worker or a job
    * @param run the number of the run to repeat
    * @return the new run
-   * @throws io.swarm4j.model.ConflictException if the run or a retry of it is active or has
-   *     completed, or if the worker has reached its limit of active runs
+   * @throws io.swarm4j.model.ConflictException if the run or a retry of it is active, is still
+   *     stopping or {@linkplain WorkerStatus.Run#completed has completed}, or if the worker has
+   *     reached its limit of active runs
    */
   JobRun retry(String worker, int run);
 }

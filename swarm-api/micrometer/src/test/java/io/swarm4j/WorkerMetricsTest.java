@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.swarm4j.internal.workers.Declaration;
 import io.swarm4j.micrometer.SwarmMetrics;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.sim.SimulatedImage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -85,6 +87,70 @@ class WorkerMetricsTest {
       assertThat(lastSuccess(afterRestart, "fine"))
           .isPositive()
           .isEqualTo(lastSuccess(registry, "fine"));
+    }
+  }
+
+  @Test
+  void callsThatWaitForAPausedJobAreCountedUntilTheirTimeout() {
+    try (SimulatedSwarm sim = start(Workers.builder().job("charge", List.of(), call -> ""));
+        SwarmMetrics metrics = new SwarmMetrics(sim.swarm())) {
+      metrics.bindTo(registry);
+      sim.pass(Duration.ofMinutes(1));
+      sim.swarm().workers().pause("charge");
+      sim.pass(Duration.ofSeconds(1));
+      for (int minutes = 1; minutes <= 3; minutes++) {
+        var unused = sim.swarm().jobs().callAsync("charge", Map.of(), Duration.ofMinutes(minutes));
+      }
+      sim.pass(Duration.ofSeconds(90));
+
+      assertThat(registry.get("swarm.calls.waiting").gauge().value()).isEqualTo(2);
+      assertThat(sim.swarm().workers().get("charge").waitingCalls()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aMemberWithoutALeaderReportsNoRunningSingleton() {
+    try (SimulatedSwarm sim = start(Workers.builder().singleton("billing", lease -> {}));
+        SwarmMetrics metrics = new SwarmMetrics(sim.swarm())) {
+      metrics.bindTo(registry);
+      sim.pass(Duration.ofSeconds(30));
+      var running =
+          registry.get("swarm.tasks").tags("service", "billing", "state", "running").gauge();
+      double success = lastSuccess(registry, "billing");
+      assertThat(running.value()).isOne();
+
+      sim.cluster().powerOff("m1", false);
+      sim.pass(Duration.ofSeconds(30));
+
+      assertThat(running.value()).isZero();
+      assertThat(lastSuccess(registry, "billing")).isEqualTo(success);
+    }
+  }
+
+  @Test
+  void aServiceThatReplacesAnotherInOneCommitHasItsOwnMeters() {
+    try (SimulatedSwarm sim = start(Workers.builder());
+        SwarmMetrics metrics = new SwarmMetrics(sim.swarm())) {
+      metrics.bindTo(registry);
+      ServiceSpec spec = ServiceSpec.of("orders", "none");
+      sim.swarm().services().create(spec);
+      sim.pass(Duration.ofSeconds(1));
+      Service next =
+          Service.create(sim.cluster().ids().service(), spec.withReplicas(3).withName("next"));
+      sim.cluster()
+          .join(
+              sim.cluster()
+                  .submit(
+                      tx -> {
+                        // The commit lists the new service first.
+                        Service created = tx.put(next);
+                        tx.put(tx.serviceNamed("orders").withRemoved(tx.now()));
+                        return tx.put(created.withSpec(spec.withReplicas(3)));
+                      }));
+      sim.pass(Duration.ofSeconds(1));
+
+      assertThat(registry.get("swarm.tasks.wanted").tag("service", "orders").gauge().value())
+          .isEqualTo(3);
     }
   }
 

@@ -86,6 +86,13 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     if (closed) {
       return;
     }
+    // Removes meters first, because one commit can replace a service by another of the same name.
+    for (Change change : changes) {
+      if (change.before() instanceof Service before
+          && !(change.after() instanceof Service after && !after.isRemoved())) {
+        change(before, null);
+      }
+    }
     for (Change change : changes) {
       if (change.after() instanceof Task task) {
         if (!task.state().isBefore(TaskState.RUNNING) && change.before() instanceof Task before) {
@@ -147,21 +154,16 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
                       usage,
                       id,
                       after.qualifiedName(),
-                      () -> state.delayOf(id, swarm.time().now())))
+                      () -> state.delayOf(id, swarm.time().now()),
+                      swarm))
           .set(after);
       if (after.spec().mode().isJob() || WorkerLabels.isWorker(after.spec())) {
         ServiceMeters current = Objects.requireNonNull(services.get(after.id()));
         runs.computeIfAbsent(
             after.id(),
-            id ->
-                new RunMeters(
-                    meters, after, () -> areAllRunning(id, current.replicas()), swarm.time()::now));
+            id -> new RunMeters(meters, after, current::areAllRunning, swarm.time()::now));
       }
     }
-  }
-
-  private boolean areAllRunning(ServiceId worker, int replicas) {
-    return replicas > 0 && counts.of(worker, TaskCounts.Phase.RUNNING) >= replicas;
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.swarm4j.micrometer;
 
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
+import io.swarm4j.Swarm;
+import io.swarm4j.internal.api.WorkerReadings;
 import io.swarm4j.micrometer.TaskCounts.Phase;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -21,10 +23,14 @@ import java.util.function.Supplier;
 final class ServiceMeters implements AutoCloseable {
   private final Meters meters;
   private final List<Meter> own = new ArrayList<>();
+  private final Swarm swarm;
+  private final TaskCounts tasks;
+  private final ServiceId id;
   private final String name;
   private final Supplier<ScheduleDelay> delay;
   private volatile int wanted;
   private volatile boolean paused;
+  private volatile boolean holdsLeases;
   private boolean hasJobMeters;
   private boolean hasWorkerMeters;
 
@@ -34,9 +40,13 @@ final class ServiceMeters implements AutoCloseable {
       UsageMeters usage,
       ServiceId service,
       String name,
-      Supplier<ScheduleDelay> delay) {
+      Supplier<ScheduleDelay> delay,
+      Swarm swarm) {
     this.name = name;
     this.delay = delay;
+    this.swarm = swarm;
+    this.tasks = tasks;
+    this.id = service;
     this.meters = meters;
     own.addAll(usage.ofService(service, name));
     for (Phase phase : Phase.values()) {
@@ -45,7 +55,7 @@ final class ServiceMeters implements AutoCloseable {
               "swarm.tasks",
               Tags.of("service", name, "state", phase.name().toLowerCase(Locale.ROOT)),
               "Tasks of a service that have not ended, by state",
-              () -> tasks.of(service, phase)));
+              () -> phase == Phase.RUNNING ? running() : tasks.of(service, phase)));
     }
     own.add(
         meters.gauge(
@@ -62,6 +72,7 @@ final class ServiceMeters implements AutoCloseable {
 
   void set(Service service) {
     wanted = service.spec().mode() instanceof ServiceMode.Replicated mode ? mode.replicas() : -1;
+    holdsLeases = WorkerLabels.isWorker(service.spec()) && !service.spec().mode().isJob();
     paused = WorkerLabels.isPaused(service.spec());
     if (WorkerLabels.isWorker(service.spec()) && !hasWorkerMeters) {
       hasWorkerMeters = true;
@@ -78,9 +89,18 @@ final class ServiceMeters implements AutoCloseable {
     }
   }
 
-  /** Returns the replicas of a replicated service, or -1 for any other service. */
-  int replicas() {
-    return wanted;
+  /**
+   * Returns the number of running tasks. A process without a leader reports none for a singleton or
+   * shards, because it cannot know whether they still have their leases.
+   */
+  private int running() {
+    return holdsLeases && !WorkerReadings.isCurrent(swarm) ? 0 : tasks.of(id, Phase.RUNNING);
+  }
+
+  /** Checks whether the service is replicated, wants tasks, and runs all of them. */
+  boolean areAllRunning() {
+    int replicas = wanted;
+    return replicas > 0 && running() >= replicas;
   }
 
   private void addJobMeters() {
@@ -97,6 +117,12 @@ final class ServiceMeters implements AutoCloseable {
             tags,
             "Tasks of a job that were told to stop and have not ended",
             () -> delay.get().stuck().size()));
+    own.add(
+        meters.gauge(
+            "swarm.calls.waiting",
+            tags,
+            "Calls of a job that wait for a free run or for the end of a pause",
+            () -> WorkerReadings.waitingCalls(swarm, id)));
   }
 
   @Override

@@ -56,6 +56,11 @@ public final class JobVariables {
     return given;
   }
 
+  /** Returns the words with which an error names an argument and its value. */
+  public static String describe(String argument, String value) {
+    return "the argument '" + argument + "' has the value '" + value + "'";
+  }
+
   /** Returns the idempotency key of a run of a declared worker, from the run's variables. */
   public static String key(Map<String, String> variables) {
     if (variables.containsKey(DUE)) {

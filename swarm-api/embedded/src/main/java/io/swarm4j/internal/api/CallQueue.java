@@ -120,6 +120,14 @@ public final class CallQueue implements Reconciler {
     return state.in(job.scope()).records(KIND + job.id());
   }
 
+  /** Returns the number of queued calls whose timeouts have not expired. */
+  static int waiting(State state, Service job, Instant now) {
+    return (int)
+        tickets(state, job).stream()
+            .filter(each -> now.isBefore(Ticket.decode(each).deadline()))
+            .count();
+  }
+
   static RecordId ticketId(Service job, String call) {
     return RecordId.of(job.scope(), KIND + job.id(), call);
   }

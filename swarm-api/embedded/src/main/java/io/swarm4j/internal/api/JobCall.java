@@ -420,9 +420,25 @@ final class JobCall {
             .filter(task -> run.state() == JobRun.State.FAILED && !task.status().err().isEmpty())
             .filter(task -> !WorkerLabels.isWorker(present.spec()) || TaskEnds.isOwnFailure(task))
             .max(Comparator.comparingLong(Task::generation))
-            .map(task -> task.status().err())
+            .map(task -> withOwnValues(task.status().err()))
             .orElseGet(() -> JobsApi.withLastError(state, present, run).message());
     result.completeExceptionally(new ConflictException(name() + " has not completed: " + why));
+  }
+
+  /**
+   * Shows the value in an error about an argument. Stored errors hide all arguments, but this error
+   * goes only to the caller that has sent the value.
+   */
+  private String withOwnValues(String error) {
+    String shown = error;
+    for (Map.Entry<String, String> own : parameters.entrySet()) {
+      String hidden = "(hidden: task.container.env." + own.getKey() + ")";
+      shown =
+          shown.replace(
+              JobVariables.describe(own.getKey(), hidden),
+              JobVariables.describe(own.getKey(), own.getValue()));
+    }
+    return shown;
   }
 
   /**

@@ -67,11 +67,7 @@ public record JobsApi(Host host) implements Jobs {
     return find(state, job);
   }
 
-  public static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
-    return start(tx, service, parameters, "");
-  }
-
-  private static JobRun start(
+  public static JobRun start(
       Transaction tx, Service service, Map<String, String> parameters, String trace) {
     CallArguments.check(tx, service, parameters);
     if (WorkerLabels.isPaused(service.spec())) {

@@ -17,6 +17,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.internal.TaskErrors;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +55,21 @@ final class WorkerReport {
             .filter(error -> !error.isEmpty())
             .findFirst()
             .or(() -> job == null ? lastError(state, tasks) : Optional.empty())
-            .orElse(""));
+            .orElse(""),
+        CallQueue.waiting(state, worker, now));
+  }
+
+  /**
+   * Checks whether the code of a run has done its work. A run that is cancelled or passes its
+   * deadline keeps that state, but its task is still stored as complete if the code finishes within
+   * the grace period. Only such code reports a result.
+   */
+  static boolean hasCompleted(JobRun run, Collection<Task> tasksOfJob) {
+    return run.state() == JobRun.State.COMPLETED
+        || (run.state() != JobRun.State.SKIPPED
+            && JobCall.result(
+                    tasksOfJob.stream().filter(task -> task.iteration() == run.iteration()))
+                .isPresent());
   }
 
   private static WorkerStatus.Run describe(State state, JobRun run, List<Task> newestFirst) {
@@ -66,8 +81,11 @@ final class WorkerReport {
     return new WorkerStatus.Run(
         run.withParameters(JobVariables.arguments(run.parameters())),
         attempts.stream().flatMap(task -> member(state, task)).findFirst().orElse(""),
-        failed ? lastError(state, attempts).orElse(run.message()) : "",
-        JobCall.result(attempts.stream()).orElse(""));
+        failed || run.isActive()
+            ? lastError(state, attempts).orElse(failed ? run.message() : "")
+            : "",
+        JobCall.result(attempts.stream()).orElse(""),
+        hasCompleted(run, attempts));
   }
 
   private static Optional<String> lastError(State state, List<Task> tasks) {

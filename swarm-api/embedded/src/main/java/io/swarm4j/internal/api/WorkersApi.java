@@ -8,6 +8,7 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.JobRun;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.OutcomeUnknownException;
 import io.swarm4j.model.Service;
@@ -18,15 +19,19 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ReadSet;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Implements {@link WorkerOperations} on the default scope. */
 public record WorkersApi(Host host) implements WorkerOperations {
+  /** How long a member may take to report the end of a task after the task's grace period. */
+  private static final Duration REPORT_LIMIT = Duration.ofSeconds(10);
 
   @Override
   public List<WorkerStatus> list() {
@@ -104,46 +109,90 @@ public record WorkersApi(Host host) implements WorkerOperations {
 
   @Override
   public JobRun retry(String worker, int run) {
-    return host.join(host.submit(tx -> retry(tx, findJob(tx, worker), run)));
+    String trace = host.callContext().trace(worker);
+    awaitStoppingAttempts(worker, run);
+    return host.join(host.submit(tx -> retry(tx, findJob(tx, worker), run, trace)));
   }
 
-  private static JobRun retry(Transaction tx, Service job, int number) {
+  /**
+   * Waits for the code of an ended run to stop, because only then is it known whether the code has
+   * done its work. This lets a caller retry a schedule's run directly after cancelling it. A job
+   * with concurrent runs refuses such a retry instead.
+   */
+  private void awaitStoppingAttempts(String worker, int number) {
+    View view = host.view();
+    Service job = findJob(view, worker);
+    List<JobRun> attempts = attemptsOf(job, JobsApi.run(job, number));
+    Predicate<View> stopped = now -> attempts.stream().noneMatch(run -> isStopping(now, job, run));
+    if (job.spec().effectiveJob().concurrentRuns() <= 1
+        && attempts.stream().noneMatch(JobRun::isActive)
+        && !stopped.test(view)) {
+      // The transaction of the retry checks the condition again, and explains a timeout.
+      boolean unused =
+          host.watches()
+              .await(
+                  stopped, job.spec().task().container().effectiveStopGrace().plus(REPORT_LIMIT));
+    }
+  }
+
+  /** Returns the run and all runs that have its key. */
+  private static List<JobRun> attemptsOf(Service job, JobRun run) {
+    String key = keyOf(job, run);
+    return Objects.requireNonNull(job.job()).runs().stream()
+        .filter(each -> each.state() != JobRun.State.SKIPPED && keyOf(job, each).equals(key))
+        .toList();
+  }
+
+  private static JobRun retry(Transaction tx, Service job, int number, String trace) {
     JobRun failed = JobsApi.run(job, number);
-    String key = keyOf(job, failed);
     String subject = "run " + number + " of worker " + job.name();
-    for (JobRun attempt : Objects.requireNonNull(job.job()).runs()) {
-      if (attempt.state() != JobRun.State.SKIPPED && keyOf(job, attempt).equals(key)) {
-        requireFailed(
-            tx,
-            job,
-            attempt,
-            attempt.equals(failed)
-                ? subject
-                : subject + " has the same key as run " + attempt.iteration() + ", which");
-      }
+    for (JobRun attempt : attemptsOf(job, failed)) {
+      requireFailed(
+          tx,
+          job,
+          attempt,
+          attempt.equals(failed)
+              ? subject
+              : subject + " has the same key as run " + attempt.iteration() + ", which");
     }
     Map<String, String> parameters = JobVariables.arguments(failed.parameters());
     CallArguments.check(tx, job, parameters);
     if (failed.due() == null) {
       WorkerPauses.requireLevel(tx, "retrying " + subject);
-      parameters.put(JobVariables.KEY, key);
+      parameters.put(JobVariables.KEY, keyOf(job, failed));
     }
-    return JobsApi.startEvenIfPaused(tx, job, failed.due(), parameters);
+    return JobsApi.startEvenIfPaused(
+        tx, job, failed.due(), CallArguments.traced(tx, job, parameters, trace));
   }
 
   private static void requireFailed(State state, Service job, JobRun run, String subject) {
     if (run.isActive()) {
       throw new ConflictException(
           subject + " is still active; wait until it has ended, or cancel it");
-    } else if (run.state() == JobRun.State.COMPLETED) {
-      throw new ConflictException(subject + " has completed; start a new run instead of a retry");
-    }
-    // A job with concurrent runs would give the retry another slot, where no fence separates them.
-    if (job.spec().effectiveJob().concurrentRuns() > 1
-        && state.tasksOf(job.id()).stream()
-            .anyMatch(task -> task.iteration() == run.iteration() && task.holdsNode())) {
+    } else if (WorkerReport.hasCompleted(run, state.tasksOf(job.id()))) {
+      String despite =
+          run.state() == JobRun.State.COMPLETED
+              ? ""
+              : " its work, although its state is " + run.state();
+      throw new ConflictException(
+          subject + " has completed" + despite + "; start a new run instead of a retry");
+    } else if (isStopping(state, job, run)) {
       throw new ConflictException(subject + " is still stopping; wait until its code has ended");
     }
+  }
+
+  /**
+   * Checks whether a task of the run has yet to report its end. A task on a lost member may never
+   * report. Such a task counts only if the job has concurrent runs, because the retry would then
+   * get another slot, where no fence separates the two tasks.
+   */
+  private static boolean isStopping(State state, Service job, JobRun run) {
+    boolean sharesSlot = job.spec().effectiveJob().concurrentRuns() <= 1;
+    return state.tasksOf(job.id()).stream()
+        .filter(task -> task.iteration() == run.iteration() && task.holdsNode())
+        .map(task -> state.node(Objects.requireNonNull(task.nodeId())))
+        .anyMatch(
+            node -> !sharesSlot || (node != null && node.status().state() != Node.NodeState.DOWN));
   }
 
   private static String keyOf(Service job, JobRun run) {

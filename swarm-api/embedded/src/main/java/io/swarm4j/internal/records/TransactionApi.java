@@ -243,12 +243,14 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
           draft.content().add(name);
           draft.content().add(value);
         });
+    String trace = host.callContext().trace(job);
     write(
         key(Premise.Type.SERVICE, job),
         String.class,
         "run",
-        JobsApi.size(given),
-        (tx, ids, pins) -> JobsApi.start(tx, JobsApi.find(tx, named(tx, job).name()), given));
+        JobsApi.size(given) + trace.length(),
+        (tx, ids, pins) ->
+            JobsApi.start(tx, JobsApi.find(tx, named(tx, job).name()), given, trace));
     Service started = service(job).orElseThrow();
     return Objects.requireNonNull(Objects.requireNonNull(started.job()).latest()).iteration();
   }
