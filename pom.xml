@@ -65,6 +65,7 @@
     <docker-java.version>3.7.1</docker-java.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot4.version>4.0.10</spring-boot4.version>
+    <spring-web.version>6.2.19</spring-web.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <grpc.version>1.85.1</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -527,6 +528,11 @@
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-health</artifactId>
         <version>${spring-boot4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-web</artifactId>
+        <version>${spring-web.version}</version>
       </dependency>
 
       <!-- compile time only -->

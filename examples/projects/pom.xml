@@ -26,5 +26,6 @@
     <module>../tools/fixtures/modular</module>
     <module>../tools/fixtures/libraries</module>
     <module>../tools/fixtures/spring-boot-4</module>
+    <module>../tools/fixtures/spring-mvc-kotlin</module>
   </modules>
 </project>

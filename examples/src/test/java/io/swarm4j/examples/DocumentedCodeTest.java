@@ -43,6 +43,7 @@ class DocumentedCodeTest {
           "src/main/java/io/swarm4j/examples/Hello.java",
           "src/test/java/io/swarm4j/examples",
           "projects",
+          "tools/fixtures/spring-mvc-kotlin/src",
           "../swarm-api/embedded/src/test/java/io/swarm4j/AdmissionTest.java",
           "../swarm-api/jackson/src/test/java/io/swarm4j/jackson/JsonCodecTest.java");
 

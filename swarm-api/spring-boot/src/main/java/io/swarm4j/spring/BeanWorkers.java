@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
@@ -89,6 +91,11 @@ final class BeanWorkers
   @Bean
   static WorkerGate swarmWorkerGate(Environment environment) {
     return new WorkerGate(WorkerProperties.of(environment).runWorkers());
+  }
+
+  @Bean
+  static BeanFactoryPostProcessor swarmTrainingRunRegistrar() {
+    return TrainingRun::registerIfRequested;
   }
 
   @Bean
@@ -163,7 +170,7 @@ final class BeanWorkers
     beans.getBeanProvider(ObservationRegistry.class).ifUnique(gate::observeWith);
     forEachMethod(method -> method.getAnnotations().length > 0, WorkerWarnings::checkImport);
     List<WorkerMethod> methods = methods();
-    if (!methods.isEmpty()) {
+    if (!methods.isEmpty() || lazySwarmHasWorkers()) {
       // This starts the swarm even if beans are initialized lazily.
       beans.getBeansOfType(Swarm.class);
     }
@@ -178,7 +185,19 @@ final class BeanWorkers
           "the bean's declared type does not have this method; let its @Bean method return the"
               + " class that declares the method");
       method.checkProxy();
+      method.warn();
     }
+  }
+
+  /** Checks whether the swarm has not been created yet, although beans declare workers for it. */
+  private boolean lazySwarmHasWorkers() {
+    if (Stream.of(beans.getBeanNamesForType(Swarm.class, false, false))
+        .allMatch(beans::containsSingleton)) {
+      return false;
+    }
+    // The gate also knows the workers that it has switched off. Their member must start to vote.
+    List<Workers> all = beans.getBeanProvider(Workers.class).stream().toList();
+    return !gate.specs().isEmpty() || all.stream().anyMatch(each -> !each.specs().isEmpty());
   }
 
   /** Returns whether the application has started far enough for its workers to run. */

@@ -26,8 +26,10 @@ import java.lang.annotation.Target;
  *
  * <p>The method's arguments receive the parameters of the call, except for an optional argument of
  * type {@link io.swarm4j.Call}. Callers may omit an argument that is annotated with
- * {@code @Nullable}. The method may return a result. Spring's converters convert the arguments from
- * strings, and the result to a string. See {@code docs/workers.md} in the manual.
+ * {@code @Nullable}, is an {@code Optional}, or has a default in Kotlin. The method may return a
+ * result. Spring's converters convert the arguments from strings, with their type arguments and
+ * format annotations, and the result to a string. Dates and times in a result are ISO 8601 texts.
+ * See {@code docs/job-values.md} in the manual.
  *
  * @see io.swarm4j.Workers.Builder#job
  * @since 0.3.0

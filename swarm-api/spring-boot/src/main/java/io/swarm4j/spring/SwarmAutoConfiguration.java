@@ -76,7 +76,10 @@ public class SwarmAutoConfiguration {
     BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, Program.class).forEach(builder::image);
     beans.getBeanProvider(Workers.class).orderedStream().forEach(builder::declare);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-    return builder.start();
+    TrainingRun training = TrainingRun.of(beans);
+    return training == null
+        ? builder.start()
+        : training.start(directory -> builder.dataDirectory(directory).start(), Swarm::close);
   }
 
   /** Passes each {@link JvmImage} bean to {@code register}, together with its bean name. */

@@ -119,19 +119,23 @@ class SwarmClusterAutoConfiguration {
       LoggerFactory.getLogger(SwarmClusterAutoConfiguration.class)
           .warn("swarm4j.name has no effect on a cluster; did you mean swarm4j.cluster.hostname?");
     }
+    TrainingRun training = TrainingRun.of(beans);
+    if (training != null) {
+      // Skips the properties and the customizers, because both can name the cluster's members.
+      SwarmNode alone =
+          training.start(
+              directory ->
+                  addBeans(SwarmNode.builder(directory).listen("127.0.0.1:0"), beans, lifecycle)
+                      .start(),
+              SwarmNode::close);
+      alone.init();
+      return alone;
+    }
     SwarmNodeBuilder builder =
         SwarmNode.builder(Objects.requireNonNull(swarm.dataDirectory()))
             .publishOnLocalhost(swarm.publishOnLocalhost());
     apply(cluster, builder);
-    beans.getBeanProvider(AdjustableTime.class).ifAvailable(builder::time);
-    JvmImages.Builder images = JvmImages.builder();
-    SwarmAutoConfiguration.forEachImage(beans, images::image);
-    builder.images(images.build());
-    BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, Program.class).forEach(builder::image);
-    beans.getBeanProvider(Workers.class).orderedStream().forEach(builder::declare);
-    if (lifecycle.hasWorkers()) {
-      builder.addRuntime((node, time, loop) -> new StartingApplication(lifecycle::hasStarted));
-    }
+    addBeans(builder, beans, lifecycle);
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
     try {
       return RestoreRequest.start(
@@ -152,6 +156,20 @@ class SwarmClusterAutoConfiguration {
       }
       throw failed;
     }
+  }
+
+  private static SwarmNodeBuilder addBeans(
+      SwarmNodeBuilder builder, ListableBeanFactory beans, BeanWorkers lifecycle) {
+    beans.getBeanProvider(AdjustableTime.class).ifAvailable(builder::time);
+    JvmImages.Builder images = JvmImages.builder();
+    SwarmAutoConfiguration.forEachImage(beans, images::image);
+    builder.images(images.build());
+    BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, Program.class).forEach(builder::image);
+    beans.getBeanProvider(Workers.class).orderedStream().forEach(builder::declare);
+    if (lifecycle.hasWorkers()) {
+      builder.addRuntime((node, time, loop) -> new StartingApplication(lifecycle::hasStarted));
+    }
+    return builder;
   }
 
   private static void check(SwarmProperties swarm, ClusterProperties cluster) {

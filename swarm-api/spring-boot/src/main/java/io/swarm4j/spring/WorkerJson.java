@@ -27,6 +27,9 @@ record WorkerJson(boolean showsValues) {
     json.put("paused", worker.pausedSince() != null);
     putText(json, "pausedSince", worker.pausedSince());
     json.put("members", worker.members());
+    if (worker.kind().equals("job") || worker.waitingCalls() > 0) {
+      json.put("waitingCalls", worker.waitingCalls());
+    }
     JobSchedule schedule = worker.schedule();
     if (schedule != null) {
       json.put("schedule", schedule.cron());
@@ -47,6 +50,7 @@ record WorkerJson(boolean showsValues) {
 
   private Map<String, Object> of(WorkerStatus.Run run) {
     Map<String, Object> json = of(run.run());
+    json.put("completed", run.completed());
     putText(json, "member", run.member());
     putText(json, "error", errorOf(run));
     putText(json, "result", showsValues ? run.result() : null);

@@ -16,6 +16,7 @@ import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,16 +25,20 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanInitializationException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.core.DefaultParameterNameDiscoverer;
-import org.springframework.core.MethodParameter;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.convert.ConversionService;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -44,8 +49,6 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
   static final List<Class<? extends Annotation>> ANNOTATIONS =
       List.of(Singleton.class, Sharded.class, Cron.class, Job.class);
 
-  private static final ConversionService CONVERSIONS =
-      ApplicationConversionService.getSharedInstance();
   private static final long POLL_MILLIS = 50;
 
   private final ConfigurableListableBeanFactory beans;
@@ -53,7 +56,10 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
   private final String bean;
   private final Method method;
   private final Annotation annotation;
+  private final ResolvableType result;
+  private final List<JobArgument> arguments = new ArrayList<>();
   private final List<String> parameters;
+  private final @Nullable KotlinDefaults defaults;
 
   /**
    * Validates a bean method that is annotated as a singleton, shard or job.
@@ -82,15 +88,37 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
         !AnnotatedElementUtils.hasAnnotation(method, Scheduled.class),
         "with @Scheduled the method would run on every member; remove @Scheduled, and use @Cron"
             + " alone");
+    require(
+        !KotlinDetector.isSuspendingFunction(method),
+        "a suspend function would return before its work is done; remove suspend, and wrap the"
+            + " function's body in runBlocking");
+    ResolvableType owner = beanType().as(method.getDeclaringClass());
     Class<?> returned = method.getReturnType();
+    this.result = ResolvableType.forType(method.getGenericReturnType(), owner);
     require(
         returned == void.class
-            || (annotation instanceof Job && CONVERSIONS.canConvert(returned, String.class)),
+            || (annotation instanceof Job
+                && (JobValues.canWrite(returned) || JobValues.canWrite(result.toClass()))),
         "the method returns "
             + returned.getSimpleName()
             + "; declare it void and return only when the work is done (a @Job may also return a"
             + " value that Spring converts to a string)");
-    this.parameters = parameters();
+    this.parameters = parameters(owner);
+    this.defaults = arguments.isEmpty() ? null : KotlinDefaults.of(method);
+  }
+
+  /** Returns the bean's class, with the type arguments that its {@code @Bean} method declares. */
+  private ResolvableType beanType() {
+    Class<?> type =
+        Objects.requireNonNullElse(
+            AutoProxyUtils.determineTargetClass(beans, bean), method.getDeclaringClass());
+    ResolvableType declared =
+        beans.containsBeanDefinition(bean)
+            ? beans.getMergedBeanDefinition(bean).getResolvableType()
+            : ResolvableType.NONE;
+    return declared.hasGenerics() && declared.toClass() == ClassUtils.getUserClass(type)
+        ? declared
+        : ResolvableType.forClass(type);
   }
 
   /**
@@ -104,7 +132,7 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
         .toList();
   }
 
-  private List<String> parameters() {
+  private List<String> parameters(ResolvableType owner) {
     Class<?> lease =
         annotation instanceof Singleton
             ? Lease.class
@@ -114,16 +142,20 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     List<String> own = new ArrayList<>();
     for (int i = 0; i < types.length; i++) {
       boolean isLease = Lease.class.isAssignableFrom(types[i]);
+      JobArgument argument = new JobArgument(method, i, owner);
       require(
           isLease
               ? types[i].isAssignableFrom(lease)
-              : annotation instanceof Job && CONVERSIONS.canConvert(String.class, types[i]),
+              : annotation instanceof Job
+                  && (argument.isConvertible()
+                      || JobValues.canRead(TypeDescriptor.valueOf(types[i]))),
           "the method takes a "
               + types[i].getSimpleName()
               + ", but it can take only a "
               + lease.getSimpleName()
               + (annotation instanceof Job ? " and types that Spring converts from a string" : ""));
       if (!isLease) {
+        arguments.add(argument);
         own.add(names == null ? "" : names[i]);
       }
     }
@@ -179,38 +211,34 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     }
   }
 
-  /** Lets callers omit each nullable argument to which the application has given no default. */
+  /** Lets callers omit each optional argument to which no customizer has given a default. */
   void declareOptionalParameters(Workers.Builder builder) {
-    if (!(annotation instanceof Job job)) {
-      return;
-    }
-    int next = 0;
-    for (int i = 0; i < method.getParameterCount(); i++) {
-      if (!Lease.class.isAssignableFrom(method.getParameterTypes()[i])) {
-        String parameter = parameters.get(next++);
-        if (isNullable(i)) {
-          builder.customize(
-              name(job.name()),
-              spec ->
-                  spec.effectiveJob().required().contains(parameter)
-                      ? WorkerSpecs.withDefault(spec, parameter, JobVariables.ABSENT)
-                      : spec);
-        }
+    for (int i = 0; i < arguments.size(); i++) {
+      String parameter = parameters.get(i);
+      if (annotation instanceof Job job && arguments.get(i).isOptional()) {
+        builder.customize(
+            name(job.name()),
+            spec ->
+                spec.effectiveJob().required().contains(parameter)
+                    ? WorkerSpecs.withDefault(spec, parameter, JobVariables.ABSENT)
+                    : spec);
       }
     }
   }
 
-  private boolean isNullable(int index) {
-    // Spring 6 does not look at annotations of the type, such as that of JSpecify.
-    return !method.getParameterTypes()[index].isPrimitive()
-        && (new MethodParameter(method, index).isOptional()
-            || Stream.of(method.getAnnotatedParameterTypes()[index].getAnnotations())
-                .anyMatch(each -> each.annotationType().getSimpleName().equals("Nullable")));
-  }
-
-  private static @Nullable String argument(Call call, String name) {
-    String value = call.parameter(name);
-    return value.equals(JobVariables.ABSENT) ? null : value;
+  /**
+   * Warns of a name, an argument or a result that the start accepts, but that can do harm later.
+   */
+  void warn() {
+    if ("".equals(AnnotationUtils.getValue(annotation, "name"))) {
+      WorkerWarnings.checkMangledName(toString(), method);
+    }
+    for (int i = 0; i < arguments.size(); i++) {
+      WorkerWarnings.checkArgument(toString(), parameters.get(i), arguments.get(i));
+    }
+    if (method.getReturnType() != void.class) {
+      WorkerWarnings.checkResult(toString(), result);
+    }
   }
 
   private static ZoneId zone(String id) {
@@ -286,7 +314,16 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
 
   @Override
   public @Nullable String apply(Call call) throws Exception {
-    return CONVERSIONS.convert(invoke(call), String.class);
+    Object value = invoke(call);
+    try {
+      return JobValues.write(value, result);
+    } catch (ConversionException unconvertible) {
+      throw new IllegalStateException(
+          "the method has done its work, but its result of type "
+              + result
+              + " cannot be converted to a string; return a String instead",
+          unconvertible);
+    }
   }
 
   private @Nullable Object invoke(Lease lease) throws Exception {
@@ -296,17 +333,23 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
       }
     }
     Thread.currentThread().setContextClassLoader(beans.getBeanClassLoader());
-    Class<?>[] types = method.getParameterTypes();
-    @Nullable Object[] arguments = new Object[types.length];
-    for (int i = 0, next = 0; i < types.length; i++) {
-      arguments[i] =
-          Lease.class.isAssignableFrom(types[i])
-              ? lease
-              : CONVERSIONS.convert(argument((Call) lease, parameters.get(next++)), types[i]);
+    @Nullable Object[] values = new Object[method.getParameterCount()];
+    Arrays.fill(values, lease);
+    BitSet omitted = new BitSet();
+    for (int i = 0; i < arguments.size(); i++) {
+      JobArgument argument = arguments.get(i);
+      String text = ((Call) lease).parameter(parameters.get(i));
+      boolean absent = text.equals(JobVariables.ABSENT);
+      omitted.set(argument.index(), absent);
+      values[argument.index()] =
+          absent ? argument.absent() : argument.read(parameters.get(i), text);
     }
     Object target = beans.getBean(bean);
+    Method invocable = invocable(target);
     try {
-      return invocable(target).invoke(target, arguments);
+      return defaults == null || omitted.isEmpty()
+          ? invocable.invoke(target, values)
+          : defaults.invoke(target, values, omitted);
     } catch (InvocationTargetException failed) {
       ReflectionUtils.rethrowException(failed.getTargetException());
       throw failed;

@@ -20,6 +20,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
 
 /** Warns of declarations that are valid, but probably do not do what their author expects. */
 final class WorkerWarnings {
@@ -44,6 +46,43 @@ final class WorkerWarnings {
             type.getName(),
             Singleton.class.getName());
       }
+    }
+  }
+
+  /** Warns if a worker is named after a Kotlin function to whose name the compiler adds a hash. */
+  static void checkMangledName(String worker, Method method) {
+    if (KotlinDetector.isKotlinType(method.getDeclaringClass())
+        && method.getName().matches(".+-[\\w-]{7}")) {
+      LOG.warn(
+          "{} is the worker '{}', because Kotlin adds a hash to the name of a function with a value"
+              + " class; set name = \"{}\" in the annotation, or a change of the signature will rename the worker",
+          worker,
+          method.getName(),
+          method.getName());
+    }
+  }
+
+  /** Warns of an argument such as a list whose elements cannot be converted. */
+  static void checkArgument(String worker, String name, JobArgument argument) {
+    if (!argument.isConvertible()) {
+      LOG.warn(
+          "{} has the argument '{}' of type {}, which Spring cannot convert from a string, so its"
+              + " calls will fail; take a String, and parse it in the method",
+          worker,
+          name,
+          argument.typeName());
+    }
+  }
+
+  /** Warns of a result that cannot be converted to a string and back without loss. */
+  static void checkResult(String worker, ResolvableType result) {
+    String loss = JobValues.lossOf(result);
+    if (!loss.isEmpty()) {
+      LOG.warn(
+          "{} returns {}, but {}; return a String in a format of your own, such as JSON",
+          worker,
+          result,
+          loss);
     }
   }
 

@@ -1,11 +1,9 @@
 package io.swarm4j.spring;
 
+import static io.swarm4j.spring.EndpointResponses.respond;
+
 import io.swarm4j.WorkerOperations;
-import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NotFoundException;
-import io.swarm4j.model.PermissionDeniedException;
-import io.swarm4j.model.UnavailableException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -20,7 +18,10 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 
-/** Serves {@link WorkerOperations} at {@code /actuator/swarmworkers}. */
+/**
+ * Serves {@link WorkerOperations} at {@code /actuator/swarmworkers}. {@link RequestFields} ensures
+ * that the selectors come from the path.
+ */
 @WebEndpoint(id = WorkersEndpoint.ID, defaultAccess = Access.READ_ONLY)
 class WorkersEndpoint {
   static final String ID = "swarmworkers";
@@ -42,15 +43,16 @@ class WorkersEndpoint {
   }
 
   @ReadOperation
-  public WebEndpointResponse<Map<String, Object>> get(SecurityContext user, @Selector String name) {
-    return respond(() -> json(user).of(workers.get().get(name)));
+  public WebEndpointResponse<Map<String, Object>> get(
+      SecurityContext user, @Selector String swarmWorker) {
+    return respond(() -> json(user).of(workers.get().get(swarmWorker)));
   }
 
   // Spring Boot 3 recognizes optional parameters only by Spring's own annotation.
   @WriteOperation
   public WebEndpointResponse<Map<String, Object>> act(
       SecurityContext user,
-      @Selector String name,
+      @Selector String swarmWorker,
       @Selector String action,
       @org.springframework.lang.Nullable Integer run,
       @org.springframework.lang.Nullable Boolean makeUp,
@@ -61,23 +63,24 @@ class WorkersEndpoint {
           WorkerOperations all = workers.get();
           return switch (action) {
             case "pause" -> {
-              all.pause(name);
-              yield json.of(all.get(name));
+              all.pause(swarmWorker);
+              yield json.of(all.get(swarmWorker));
             }
             case "resume" -> {
               if (Objects.requireNonNullElse(makeUp, false)) {
-                all.resumeAndMakeUp(name);
+                all.resumeAndMakeUp(swarmWorker);
               } else {
-                all.resume(name);
+                all.resume(swarmWorker);
               }
-              yield json.of(all.get(name));
+              yield json.of(all.get(swarmWorker));
             }
             case "start" ->
                 json.of(
                     all.start(
-                        name, FormEncoding.decode(Objects.requireNonNullElse(parameters, ""))));
-            case "cancel" -> json.of(all.cancel(name, required(run)));
-            case "retry" -> json.of(all.retry(name, required(run)));
+                        swarmWorker,
+                        FormEncoding.decode(Objects.requireNonNullElse(parameters, ""))));
+            case "cancel" -> json.of(all.cancel(swarmWorker, required(run)));
+            case "retry" -> json.of(all.retry(swarmWorker, required(run)));
             default ->
                 throw new NotFoundException(
                     "there is no action '"
@@ -97,26 +100,5 @@ class WorkersEndpoint {
           "the number of the run is missing; send a body such as {\"run\": 7}");
     }
     return run;
-  }
-
-  private static WebEndpointResponse<Map<String, Object>> respond(
-      Supplier<Map<String, Object>> operation) {
-    try {
-      return new WebEndpointResponse<>(operation.get());
-    } catch (InvalidSpecException | IllegalArgumentException invalid) {
-      return error(400, invalid);
-    } catch (PermissionDeniedException denied) {
-      return error(403, denied);
-    } catch (NotFoundException unknown) {
-      return error(404, unknown);
-    } catch (ConflictException conflict) {
-      return error(409, conflict);
-    } catch (UnavailableException unavailable) {
-      return error(503, unavailable);
-    }
-  }
-
-  private static WebEndpointResponse<Map<String, Object>> error(int status, Exception cause) {
-    return new WebEndpointResponse<>(Map.of("error", String.valueOf(cause.getMessage())), status);
   }
 }
