@@ -6,6 +6,7 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.Relays;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.ProgramSpec;
+import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.internal.ComposeProject;
@@ -453,6 +454,9 @@ final class ProgramTask implements TaskExtension {
 
   private String cause(String lines, boolean early) {
     String known = killReason;
+    boolean inUse =
+        early && lines.toLowerCase(Locale.ROOT).matches("(?s).*(already in use|eaddrinuse).*");
+    Integer taken = early ? portOfOtherProgram() : null;
     Matcher newer = NEWER_JAVA.matcher(lines);
     if (known != null) {
       return known;
@@ -466,8 +470,12 @@ final class ProgramTask implements TaskExtension {
       return "the program cannot run, because the Java agent could not attach";
     } else if (invocation.isJava() && lines.contains("Could not find or load main class")) {
       return "the program's main class is not on its class path: correct the name, or build it";
-    } else if (early
-        && lines.toLowerCase(Locale.ROOT).matches("(?s).*(already in use|eaddrinuse).*")) {
+    } else if (taken != null) {
+      return "the program's port is taken, because another program on this machine, such as an"
+          + " installed server, listens on port "
+          + taken
+          + " of all addresses: stop the other program, or make it listen on 127.0.0.1 only";
+    } else if (inUse) {
       return !invocation.isJava()
           ? "the program's port is taken, which happens if the program binds the wildcard address: "
               + LISTEN_ADDRESS_ADVICE
@@ -475,6 +483,23 @@ final class ProgramTask implements TaskExtension {
               + " the port";
     }
     return early ? "the program exited before it listened on a declared port" : "";
+  }
+
+  /**
+   * Returns a port of the task, which has exited, on which another process listens at the wildcard
+   * address. Returns null if there is none, or if the task's ports are mapped to free ones.
+   */
+  private @Nullable Integer portOfOtherProgram() {
+    return network.isMapped()
+        ? null
+        : Stream.of(
+                invocation.program().ports().stream(),
+                context.service().task().container().exposedPorts().stream(),
+                context.service().endpoint().ports().stream().map(PortSpec::target))
+            .flatMap(ports -> ports)
+            .filter(port -> !WildcardListeners.on(port).sockets().isEmpty())
+            .findFirst()
+            .orElse(null);
   }
 
   @Override

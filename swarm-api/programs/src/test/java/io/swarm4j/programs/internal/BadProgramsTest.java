@@ -63,6 +63,7 @@ class BadProgramsTest {
     programs.put("unknown", Program.command("no-such-program"));
     programs.put("portless", Program.command("sleep", "${port}"));
     programs.put("wildcard", Program.command(java, "-jar", "" + jar, "0.0.0.0", "${port}"));
+    programs.put("second", Program.command(java, "-jar", "" + jar, "${address}", "${port}"));
     Swarm.Builder builder = Swarm.builder();
     programs.forEach(builder::image);
     swarm = builder.start();
@@ -192,5 +193,14 @@ class BadProgramsTest {
 
     assertThat(outcome("wildcard", "" + port, BadProgramsTest::hasFailed))
         .contains("wildcard address: configure the program to listen on ${address} and ${port}");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void errorForAPortOfTheMachinesOwnServerNamesThatServer() throws IOException {
+    try (ServerSocket installed = new ServerSocket(0)) {
+      assertThat(outcome("second", "" + installed.getLocalPort(), BadProgramsTest::hasFailed))
+          .contains("such as an installed server, listens on port " + installed.getLocalPort());
+    }
   }
 }
