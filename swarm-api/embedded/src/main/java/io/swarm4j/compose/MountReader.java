@@ -170,6 +170,12 @@ final class MountReader {
             Code.INVALID,
             option,
             "mount option '" + option + "' is not known in a swarm; leave it out");
+      } else if (written.equals("r") && item.reading().isForTest()) {
+        // Compose ignores this option, so files that mean ro by it are in use.
+        item.drop(
+            Code.INVALID,
+            option,
+            "mount option 'r' has no effect, so the mount is writable; write ro to make it read-only");
       } else if (!option.equals("rw")) {
         item.fault(
             Code.INVALID,

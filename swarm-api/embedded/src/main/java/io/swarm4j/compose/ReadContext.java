@@ -144,6 +144,11 @@ final class ReadContext {
     return options.strict();
   }
 
+  /** Returns whether the file is read for the containers of a test, or for {@code SwarmTest}. */
+  boolean isForTest() {
+    return options.containers() || options.environment().containsKey(Disclosure.TEST_LABEL);
+  }
+
   /** Reports a setting that is ignored. This is a warning, or an error in strict mode. */
   void drop(ComposeFault fault) {
     if (strict()) {

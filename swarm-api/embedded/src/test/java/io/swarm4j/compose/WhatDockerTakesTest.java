@@ -8,6 +8,7 @@ import static io.swarm4j.compose.Yml.web;
 import static io.swarm4j.compose.Yml.webFaults;
 import static io.swarm4j.compose.Yml.webWarnings;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.swarm4j.model.Dependency;
@@ -23,6 +24,7 @@ import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UpdatePolicy.FailureAction;
+import io.swarm4j.model.internal.Disclosure;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -232,6 +234,24 @@ class WhatDockerTakesTest {
         .asString()
         .contains("nosuid");
     assertThat(refusals("services: {web: {image: i, volumes: ['/a:/b:r0']}}")).hasSize(1);
+  }
+
+  @Test
+  void onlyTheFileOfATestMayHaveTheMountOptionR() {
+    String file = "services: {web: {image: i, volumes: ['/a:/b:r']}}";
+    for (ComposeOptions.Builder test :
+        List.of(
+            ComposeOptions.builder("s").containers(true),
+            ComposeOptions.builder("s").environment(Map.of(Disclosure.TEST_LABEL, "")))) {
+      Stack stack = ComposeFile.read("c.yml", file, test.build());
+
+      assertThat(stack.services().get(0).task().container().mounts().get(0).readOnly()).isFalse();
+      assertThat(stack.warnings())
+          .anyMatch(each -> each.toString().contains("the mount is writable"));
+      assertThatThrownBy(() -> ComposeFile.read("c.yml", file.replace(":r'", ":r0'"), test.build()))
+          .hasMessageContaining("mount option 'r0' is not known");
+    }
+    assertThat(refusals(file)).singleElement().asString().contains("mount option 'r' is not known");
   }
 
   @Test

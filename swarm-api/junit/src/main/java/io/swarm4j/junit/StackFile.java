@@ -83,6 +83,8 @@ record StackFile(
         .stringPropertyNames()
         .forEach(name -> variables.put(name, System.getProperty(name, "")));
     variables.putAll(pairs("variables", test.variables()));
+    // Marks the file as that of a test. The file cannot refer to a name with dots.
+    variables.put(Disclosure.TEST_LABEL, "");
     String name = name(files.get(0));
     try {
       return Optional.of(read(test, files, name, variables, containers));
