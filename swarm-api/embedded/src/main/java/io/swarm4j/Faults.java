@@ -34,7 +34,8 @@ import java.util.List;
  * <p>All methods throw {@link io.swarm4j.model.NotFoundException} for an unknown name. They throw
  * {@link io.swarm4j.model.ConflictException} for an ambiguous name, and for a fault that cannot be
  * enforced on a task, such as a partition that a native program could bypass. A rejected fault
- * changes nothing.
+ * changes nothing. An interrupt does not abort a method. The method completes, and the thread keeps
+ * its interrupt status.
  *
  * <p>Implementations are thread-safe. See {@code docs/faults.md} in the manual.
  *
@@ -232,12 +233,14 @@ public interface Faults {
    *
    * <pre>{@code
    * var proxy = new java.net.Proxy(java.net.Proxy.Type.SOCKS, swarm.faults().proxy());
-   * var page = java.net.URI.create("http://orders:8080/").toURL().openConnection(proxy);
+   * var orders = new java.net.Socket(proxy);
+   * orders.connect(java.net.InetSocketAddress.createUnresolved("orders", 8080));
    * }</pre>
    *
    * <p>The first call opens the proxy at a free port of 127.0.0.1, where it stays until the swarm
    * closes. The proxy needs no login, and leads only to the tasks of this swarm that belong to no
-   * tenant.
+   * tenant. See {@code docs/containers-in-tests.md} in the manual for the settings of common
+   * clients.
    *
    * @return the address of this swarm's proxy
    * @throws io.swarm4j.model.ConflictException if the swarm has no data plane in user space
@@ -262,9 +265,10 @@ public interface Faults {
   /**
    * Returns a message for each network fault that has ended without affecting any connection. This
    * usually means that the test has named the wrong nodes or services as the fault's two sides. The
-   * messages are also logged as warnings, and printed to standard error.
+   * messages are also logged as warnings, and printed to standard error. They are followed by a
+   * message for each loss of a helper container or of the container engine.
    *
-   * @return the messages, oldest first
+   * @return the messages of each kind, oldest first
    * @since 0.5.0
    */
   default List<String> warnings() {
@@ -322,7 +326,8 @@ public interface Faults {
      *
      * @throws io.swarm4j.model.ConflictException if a task that started during the fault may have
      *     been unaffected by it, such as a native program whose connections cannot be intercepted.
-     *     The fault has still ended
+     *     It is also thrown if the loss of a helper container or of the container engine has ended
+     *     the fault early. The fault has still ended
      */
     @Override
     void close();

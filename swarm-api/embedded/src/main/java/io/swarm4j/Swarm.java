@@ -10,6 +10,7 @@ import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.ProgramImages;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.SwarmOptionsBuilder;
 import io.swarm4j.internal.admission.QuotaReport;
@@ -119,6 +120,10 @@ public final class Swarm implements AutoCloseable {
    * The API backend for lookups and listings, which sees only the objects of this instance's scope.
    */
   private final Host scoped;
+
+  static {
+    SwarmInternals.install(swarm -> swarm.engine);
+  }
 
   Swarm(Host engine) {
     this.engine = engine;

@@ -87,14 +87,23 @@ class ProxyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"db", "DB.", "shop_db", "store", "tasks.db"})
+  @ValueSource(
+      strings = {
+        "db",
+        "DB.",
+        "shop_db",
+        "store",
+        "tasks.db",
+        "db.shop_default",
+        "store.shop_default"
+      })
   void theNamesOfAServiceLeadToItsTasksInTurn(String name) throws IOException {
     assertThat(List.of(greeting(swarm, name), greeting(swarm, name)))
         .containsExactlyInAnyOrder("first shop_db.1", "first shop_db.2");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"2.db", "host2", "shop-db-2"})
+  @ValueSource(strings = {"2.db", "host2", "shop-db-2", "shop-db-2.shop_default"})
   void theNamesOfASlotLeadToItsTask(String name) throws IOException {
     assertThat(greeting(swarm, name)).isEqualTo("first shop_db.2");
   }
@@ -117,9 +126,30 @@ class ProxyTest {
     int ownPort = swarm.faults().proxy().getPort();
 
     assertThatThrownBy(() -> connect(swarm, "db", 7001, PATIENT)).hasMessageContaining("refused");
-    for (String host : List.of("localhost", "127.0.0.1", "misspelt")) {
+    for (String host : List.of("localhost", "127.0.0.1", "misspelt", "db.ingress")) {
       assertThatThrownBy(() -> connect(swarm, host, ownPort, PATIENT))
           .hasMessageContaining("Host unreachable");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET http://db:7000/", "CONNECT db:7000"})
+  void aClientThatSpeaksHttpLearnsThatTheProxyDoesNot(String request) throws IOException {
+    try (Socket client = new Socket(Proxy.NO_PROXY)) {
+      client.connect(swarm.faults().proxy());
+      client.getOutputStream().write((request + " HTTP/1.1\r\nHost: db\r\n\r\n").getBytes(UTF_8));
+
+      assertThat(new String(client.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 501 This proxy speaks SOCKS5")
+          .contains("Proxy.Type.SOCKS");
+    }
+  }
+
+  @Test
+  void theTasksOfANodeWithoutPowerGiveNoAnswer() {
+    try (Swarm other = start("second");
+        var dark = other.faults().powerOff("m1")) {
+      assertThatThrownBy(() -> connect(other, "db", 7000, 300)).hasMessageContaining("timed out");
     }
   }
 

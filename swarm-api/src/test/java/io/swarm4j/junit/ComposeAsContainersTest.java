@@ -22,6 +22,9 @@ import java.io.InputStream;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -90,6 +93,7 @@ class ComposeAsContainersTest {
   void servicesReachEachOtherByNameOnlyOnCommonNetworks() {
     assertThat(in("echo", get("store", 80))).isEqualTo("built");
     assertThat(in("echo", get("the-store", 80))).isEqualTo("built");
+    assertThat(in("echo", get("store.shop_default", 80))).isEqualTo("built");
     assertThat(in("store", "hostname")).isEqualTo("shop-store-1");
     assertThat(in("echo", get("shop-store-1", 80))).isEqualTo("built");
     assertThat(in("locked", DATAGRAM)).isEqualTo("pong");
@@ -116,6 +120,30 @@ class ComposeAsContainersTest {
     assertThat(in("store", "df -m /dev/shm")).contains(" 100 ");
     assertThat(in("locked", "cat /run/secrets/token")).isEqualTo("hidden");
     assertThat(in("locked", "touch /file")).contains("Read-only");
+  }
+
+  private static void connectThroughProxy(String host, int port, int millis) throws IOException {
+    try (Socket socket = new Socket(new Proxy(Proxy.Type.SOCKS, faults.proxy()))) {
+      socket.connect(InetSocketAddress.createUnresolved(host, port), millis);
+    }
+  }
+
+  @Test
+  void theProxyReachesANewPortAndEachNameOfANamespaceMeetsItsFaults() throws IOException {
+    List<String> names = List.of("sidecar", "store", "the-store", "store.shop_default");
+    in("sidecar", "httpd -p 8099");
+    for (String name : names) {
+      connectThroughProxy(name, 8099, (int) LIMIT.toMillis());
+    }
+
+    for (String side : List.of("store", "sidecar")) {
+      try (var cut = faults.between(Faults.APPLICATION, side).partition()) {
+        for (String name : names) {
+          assertThatThrownBy(() -> connectThroughProxy(name, 8099, 150))
+              .hasMessageContaining("timed out");
+        }
+      }
+    }
   }
 
   @Test

@@ -74,6 +74,9 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
    */
   void prepareImages();
 
+  /** Returns the record of lost helper containers. It can be requested before {@link #connect}. */
+  Losses losses();
+
   /** Shortens the default grace period of containers, because the swarm is about to close. */
   void prepareToClose();
 

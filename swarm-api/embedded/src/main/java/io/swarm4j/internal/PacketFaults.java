@@ -67,7 +67,10 @@ public interface PacketFaults {
    */
   void attach(TaskId task, Namespace namespace);
 
-  /** Records that a task uses the namespace of another task, and has no addresses of its own. */
+  /**
+   * Records that a task uses the namespace of another task, and has no addresses of its own. This
+   * method blocks until the current faults are in force for the task.
+   */
   void share(TaskId task, Namespace namespace);
 
   /** Forgets a namespace that no longer exists. This method blocks. */

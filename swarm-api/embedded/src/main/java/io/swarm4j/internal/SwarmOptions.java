@@ -85,6 +85,11 @@ public record SwarmOptions(
         .findFirst();
   }
 
+  /** Returns the losses of the swarm's containers, of which a swarm without containers has none. */
+  public Losses losses() {
+    return containers().map(ContainerRuntimes::losses).orElse(Losses.NONE);
+  }
+
   /**
    * Returns whether each task can have its own loopback address. With containers, all tasks share
    * 127.0.0.1, so that the ports of a container need neither privileges nor a free number.

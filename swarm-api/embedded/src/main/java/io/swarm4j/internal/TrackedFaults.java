@@ -13,4 +13,11 @@ public interface TrackedFaults extends Faults {
 
   /** Ends the selected faults in the way in which {@link #heal()} ends all faults. */
   void heal(Predicate<Faults.Active> selected);
+
+  /**
+   * Sets a check that runs on the caller's thread before a fault begins, and before {@link #heal()}
+   * or {@link #powerOn}. The check refuses the call by throwing. Once it has passed, {@link
+   * #active} waits until the call has ended.
+   */
+  void checkCallersWith(Runnable check);
 }

@@ -134,7 +134,12 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
           options.faults()
               ? resources.own(
                   new FaultInjection(
-                      options.name(), options.time(), options.managers(), this::view, new Power()))
+                      options.name(),
+                      options.time(),
+                      options.managers(),
+                      this::view,
+                      new Power(),
+                      options.losses()))
               : null;
       this.members = new Members(options.managers(), faults);
       for (RuntimeFactory added : options.addedRuntimes()) {

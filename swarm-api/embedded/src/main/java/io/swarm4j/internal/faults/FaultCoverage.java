@@ -127,10 +127,7 @@ final class FaultCoverage {
     Peer application = Peer.ofApplication("");
     Map<Peer, String> reasons = new HashMap<>(packets.refusals());
     for (LocalTask task : tasks.live()) {
-      Peer owner = tasks.networkOwner(task);
-      if (owner != null && !apply(rules, application, owner)) {
-        reasons.put(task.peer(), "it shares a network; name " + owner.service() + " in the fault");
-      } else if (tasks.hasForeignNetwork(task)) {
+      if (tasks.hasForeignNetwork(task)) {
         reasons.put(task.peer(), "the swarm does not control its network; remove network_mode");
       }
     }
@@ -180,6 +177,12 @@ final class FaultCoverage {
                         rule ->
                             misses.test(rule::matches, other)
                                 || misses.test((from, to) -> rule.matches(to, from), other)));
+  }
+
+  /** Checks whether the rules match any traffic of a task, including that with the application. */
+  boolean concerns(List<TrafficRule> rules, LocalTask task) {
+    Peer peer = tasks.onNetwork(task.peer());
+    return apply(rules, Peer.ofApplication(""), peer) || concerns(rules, peer, views.get());
   }
 
   private boolean concerns(List<TrafficRule> rules, Peer task, View view) {

@@ -5,6 +5,7 @@ import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.PortMap;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.internal.Losses;
 import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
@@ -53,7 +54,12 @@ public final class FaultInjection implements AutoCloseable {
    * @param managers the host names of the managers
    */
   public FaultInjection(
-      String swarm, Time time, List<String> managers, Supplier<View> views, NodePower power) {
+      String swarm,
+      Time time,
+      List<String> managers,
+      Supplier<View> views,
+      NodePower power,
+      Losses losses) {
     this.managers = List.copyOf(managers);
     this.views = views;
     this.relayLoop = new RelayLoop(time, "swarm-" + swarm + "-relays");
@@ -67,6 +73,7 @@ public final class FaultInjection implements AutoCloseable {
             new FaultEffectWaiter(rules, tasks, power, this.managers),
             new FaultCoverage(views, tasks, packets, () -> relays != null),
             outages,
+            losses,
             this::openProxy);
     rules.watch(this::enforce);
   }

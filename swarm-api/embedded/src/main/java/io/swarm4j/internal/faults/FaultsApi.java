@@ -1,8 +1,10 @@
 package io.swarm4j.internal.faults;
 
 import io.swarm4j.Faults;
+import io.swarm4j.internal.Losses;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.TrackedFaults;
+import io.swarm4j.internal.Uninterruptibly;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.internal.faults.TrafficRule.Effect;
@@ -11,6 +13,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
@@ -19,7 +22,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -33,9 +40,11 @@ import org.slf4j.LoggerFactory;
  * Implements {@link Faults} by adding {@link Rules}, sending signals to tasks, and stopping and
  * starting nodes.
  *
- * <p>This class owns the list of active faults and the timeline of fault events. Its methods run on
- * the caller's thread, and a lock serializes them. Each fault is in effect when its method returns.
- * Methods that kill a task or restart a node also wait until the managers have noticed.
+ * <p>This class owns the list of active faults and the timeline of fault events. A lock serializes
+ * the changes. Each change runs to its end on a thread of its own while the caller holds that lock,
+ * so an interrupt of the caller cannot leave a fault half applied. Each fault is in effect when its
+ * method returns. Methods that kill a task or restart a node also wait until the managers have
+ * noticed.
  *
  * <p>A network fault is rejected if some task could bypass it, because it would then apply only in
  * part. See {@link FaultCoverage}. The outgoing connections of a native program cannot be
@@ -45,6 +54,7 @@ import org.slf4j.LoggerFactory;
 final class FaultsApi implements TrackedFaults {
   private static final Logger LOG = LoggerFactory.getLogger(FaultsApi.class);
   private static final Duration MAX_LATENCY = Duration.ofHours(1);
+  private static final Active NOTHING_TO_END = () -> {};
 
   private final Waiting waiting;
   private final Supplier<View> views;
@@ -55,11 +65,13 @@ final class FaultsApi implements TrackedFaults {
   private final FaultEffectWaiter settling;
   private final TaskSignals signals;
   private final Outages outages;
+  private final Losses losses;
   private final Supplier<InetSocketAddress> proxyOpener;
   private final List<ActiveFault> activeFaults = new CopyOnWriteArrayList<>();
   private final List<Event> timeline = new CopyOnWriteArrayList<>();
   private final List<String> warnings = new CopyOnWriteArrayList<>();
   private @Nullable InetSocketAddress proxy;
+  private volatile Runnable callerCheck = () -> {};
   private boolean closed;
 
   FaultsApi(
@@ -68,9 +80,11 @@ final class FaultsApi implements TrackedFaults {
       FaultEffectWaiter settling,
       FaultCoverage coverage,
       Outages outages,
+      Losses losses,
       Supplier<InetSocketAddress> proxyOpener) {
     this.proxyOpener = proxyOpener;
     this.outages = outages;
+    this.losses = losses;
     this.waiting = waiting;
     this.views = views;
     this.settling = settling;
@@ -80,6 +94,32 @@ final class FaultsApi implements TrackedFaults {
     this.coverage = coverage;
     this.signals = new TaskSignals(waiting);
     tasks.onEnd(task -> activeFaults.forEach(fault -> fault.noteIfMissed(task)));
+  }
+
+  @Override
+  public void checkCallersWith(Runnable check) {
+    callerCheck = check;
+  }
+
+  /** Runs a change that begins a fault, unless the swarm is closed or the caller is refused. */
+  private synchronized Active begin(Supplier<Active> change) {
+    requireOpen();
+    callerCheck.run();
+    AtomicReference<Active> begun = new AtomicReference<>();
+    complete(() -> begun.set(change.get()));
+    return Objects.requireNonNull(begun.get());
+  }
+
+  /** Runs a change to its end, and preserves an interrupt. The change must not take the lock. */
+  private synchronized void complete(Runnable change) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    Uninterruptibly.run(
+        waiting.time(),
+        "swarm-fault-change-",
+        () -> {
+          Thread.currentThread().setContextClassLoader(loader);
+          change.run();
+        });
   }
 
   private FaultTarget side(String name) {
@@ -116,16 +156,26 @@ final class FaultsApi implements TrackedFaults {
     return peer -> sides.stream().anyMatch(side -> side.test(peer));
   }
 
-  private static BiPredicate<Peer, Peer> direction(Predicate<Peer> from, Predicate<Peer> to) {
+  private BiPredicate<Peer, Peer> direction(Predicate<Peer> from, Predicate<Peer> to) {
     return (source, target) ->
-        from.test(source) && to.test(target) && (source.isTask() || !source.equals(target));
+        selects(from, source, target)
+            && selects(to, target, source)
+            && (source.isTask() || !source.equals(target));
+  }
+
+  /**
+   * Checks whether one side of a fault includes a peer. In traffic with the application, the name
+   * of a sidecar stands for the whole network namespace that the sidecar shares.
+   */
+  private boolean selects(Predicate<Peer> side, Peer peer, Peer partner) {
+    return side.test(peer) || (partner.isApplication() && tasks.sidecarsOf(peer).anyMatch(side));
   }
 
   /**
    * Returns one rule for each direction between two groups of peers. If a pair of peers matches
    * both directions, only the first rule applies, so that the effect is not counted twice.
    */
-  private static List<TrafficRule> bothWays(
+  private List<TrafficRule> bothWays(
       Predicate<Peer> one, Predicate<Peer> other, Effect effect, long amount) {
     BiPredicate<Peer, Peer> there = direction(one, other);
     return List.of(
@@ -169,9 +219,11 @@ final class FaultsApi implements TrackedFaults {
     return new Between(side(one), side(other));
   }
 
-  private synchronized Active onNetwork(
-      List<FaultTarget> named, String text, List<TrafficRule> added) {
-    requireOpen();
+  private Active onNetwork(List<FaultTarget> named, String text, List<TrafficRule> added) {
+    return begin(() -> addRules(named, text, added));
+  }
+
+  private Active addRules(List<FaultTarget> named, String text, List<TrafficRule> added) {
     boolean namesApplication =
         named.stream().anyMatch(side -> side.kind() == FaultTarget.Kind.APPLICATION);
     if (named.size() <= 2
@@ -207,8 +259,11 @@ final class FaultsApi implements TrackedFaults {
   }
 
   @Override
-  public synchronized Active freeze(String name) {
-    requireOpen();
+  public Active freeze(String name) {
+    return begin(() -> freezeNow(name));
+  }
+
+  private Active freezeNow(String name) {
     FaultTarget side = side(name);
     String text = "freeze of " + side;
     List<LocalTask> frozen = started(side, text);
@@ -224,7 +279,24 @@ final class FaultsApi implements TrackedFaults {
       signals.thaw(frozen);
       throw refused;
     }
-    return new ActiveFault(text, added, Target.PROCESSES, null, () -> signals.thaw(frozen)).begun();
+    ActiveFault fault =
+        new ActiveFault(text, added, Target.PROCESSES, null, () -> signals.thaw(frozen));
+    frozen.forEach(task -> fault.affected.add(task.id()));
+    return fault.begun();
+  }
+
+  private void killTasks(String fault, List<LocalTask> victims) {
+    signals.kill(fault, victims);
+    release(victims);
+  }
+
+  /** Records that the test itself has ended the freeze of some tasks, by killing them. */
+  private void release(List<LocalTask> killed) {
+    for (ActiveFault fault : activeFaults) {
+      if (fault.target == Target.PROCESSES) {
+        killed.forEach(task -> fault.affected.remove(task.id()));
+      }
+    }
   }
 
   /**
@@ -263,23 +335,29 @@ final class FaultsApi implements TrackedFaults {
   }
 
   @Override
-  public synchronized Active kill(String name) {
-    requireOpen();
+  public Active kill(String name) {
+    return begin(() -> killNow(name));
+  }
+
+  private Active killNow(String name) {
     FaultTarget side = side(name);
     String text = "kill of " + side;
     if (side.kind() == FaultTarget.Kind.NODE) {
       return stopNode(text, side, withoutAgent(side), power::killAgent);
     }
     List<LocalTask> victims = started(side, text);
-    signals.kill(text, victims);
+    killTasks(text, victims);
     recordEvent(text);
     victims.forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
-    return () -> {};
+    return NOTHING_TO_END;
   }
 
   @Override
-  public synchronized Active outage(String name) {
-    requireOpen();
+  public Active outage(String name) {
+    return begin(() -> beginOutage(name));
+  }
+
+  private Active beginOutage(String name) {
     FaultTarget side = side(name);
     Check.of("Faults.outage")
         .that(
@@ -292,7 +370,7 @@ final class FaultsApi implements TrackedFaults {
     started(side, text).forEach(task -> requireLastingFiles(text, task));
     Outages.Outage outage = outages.begin(side);
     try {
-      signals.kill(text, outage.victims());
+      killTasks(text, outage.victims());
     } catch (RuntimeException refused) {
       outage.cancel();
       throw refused;
@@ -322,8 +400,15 @@ final class FaultsApi implements TrackedFaults {
   }
 
   @Override
-  public synchronized void loseDisk(String name) {
-    requireOpen();
+  public void loseDisk(String name) {
+    begin(
+        () -> {
+          loseDiskNow(name);
+          return NOTHING_TO_END;
+        });
+  }
+
+  private void loseDiskNow(String name) {
     FaultTarget side = side(name);
     Check.of("Faults.loseDisk")
         .that(side.kind() != FaultTarget.Kind.NODE, "name", name, "a service or a slot")
@@ -344,7 +429,7 @@ final class FaultsApi implements TrackedFaults {
     }
     disks.forEach(disk -> disk.accept(true));
     try {
-      signals.kill(text, victims);
+      killTasks(text, victims);
     } catch (ConflictException refused) {
       disks.forEach(disk -> disk.accept(false));
       throw refused;
@@ -354,12 +439,18 @@ final class FaultsApi implements TrackedFaults {
   }
 
   @Override
-  public synchronized Active powerOff(String node) {
-    requireOpen();
+  public Active powerOff(String node) {
+    return begin(() -> powerOffNow(node));
+  }
+
+  private Active powerOffNow(String node) {
     FaultTarget side =
         side(node, FaultTarget.Kind.NODE, "the name of a node; to stop tasks, use kill");
     TrafficRule dark = TrafficRule.silence((from, to) -> side.test(from) || side.test(to));
-    return stopNode("power-off of " + side, side, dark, power::powerOff);
+    List<LocalTask> victims = tasks.live().stream().filter(task -> side.test(task.peer())).toList();
+    Active fault = stopNode("power-off of " + side, side, dark, power::powerOff);
+    release(victims);
+    return fault;
   }
 
   /**
@@ -386,12 +477,19 @@ final class FaultsApi implements TrackedFaults {
   }
 
   @Override
-  public synchronized void powerOn(String node) {
-    requireOpen();
+  public void powerOn(String node) {
+    begin(
+        () -> {
+          powerOnNow(node);
+          return NOTHING_TO_END;
+        });
+  }
+
+  private void powerOnNow(String node) {
     FaultTarget side = side(node, FaultTarget.Kind.NODE, "the name of a node");
     List<ActiveFault> stops =
         activeFaults.stream().filter(fault -> side.equals(fault.stopped)).toList();
-    stops.forEach(ActiveFault::close);
+    stops.forEach(ActiveFault::end);
     restart(side);
   }
 
@@ -403,13 +501,17 @@ final class FaultsApi implements TrackedFaults {
   }
 
   @Override
-  public synchronized Active leaderLoss() {
+  public Active leaderLoss() {
+    return begin(this::powerOffLeader);
+  }
+
+  private Active powerOffLeader() {
     return views.get().nodes().stream()
         .filter(node -> node.manager() != null && node.manager().leader())
         .map(Node::hostname)
         .filter(leader -> rules.canCommunicate(leader, leader))
         .findFirst()
-        .map(leader -> powerOff("node:" + leader))
+        .map(leader -> powerOffNow("node:" + leader))
         .orElseThrow(() -> new UnavailableException("no manager leads the swarm at the moment"));
   }
 
@@ -433,26 +535,31 @@ final class FaultsApi implements TrackedFaults {
   }
 
   @Override
-  public void heal() {
+  public synchronized void heal() {
+    callerCheck.run();
     heal(fault -> true);
   }
 
   @Override
   public synchronized void heal(Predicate<Active> selected) {
+    if (!closed && !timeline.isEmpty()) {
+      complete(() -> healNow(selected));
+    }
+  }
+
+  private void healNow(Predicate<Active> selected) {
     List<ActiveFault> faults = new ArrayList<>(activeFaults);
     faults.removeIf(selected.negate());
     Collections.reverse(faults);
     RuntimeException first = null;
     for (ActiveFault fault : faults) {
       try {
-        fault.close();
+        fault.end();
       } catch (RuntimeException failure) {
         first = first == null ? failure : first;
       }
     }
-    if (!closed && !timeline.isEmpty()) {
-      settling.awaitNodes(node -> true);
-    }
+    settling.awaitNodes(node -> true);
     if (first != null) {
       throw first;
     }
@@ -465,7 +572,8 @@ final class FaultsApi implements TrackedFaults {
 
   @Override
   public List<String> warnings() {
-    return List.copyOf(warnings);
+    return Stream.concat(warnings.stream(), losses.known().stream().map(Losses.Loss::cause))
+        .toList();
   }
 
   private void recordEvent(String text) {
@@ -507,6 +615,11 @@ final class FaultsApi implements TrackedFaults {
     private final Target target;
     private final @Nullable FaultTarget stopped;
     private final Runnable undo;
+    private final int earlierLosses = losses.known().size();
+
+    /** The tasks that this fault has frozen, or whose traffic it has concerned. */
+    private final Set<TaskId> affected = ConcurrentHashMap.newKeySet();
+
     private volatile @Nullable String missed;
     private boolean includesApplication;
 
@@ -558,29 +671,46 @@ final class FaultsApi implements TrackedFaults {
     void noteIfMissed(LocalTask task) {
       if (target == Target.NETWORK) {
         coverage.findBypass(added, task).ifPresent(why -> missed = why);
+        if (coverage.concerns(added, task)) {
+          affected.add(task.id());
+        }
       }
     }
 
     @Override
     public void close() {
       synchronized (FaultsApi.this) {
-        if (!activeFaults.remove(this)) {
-          return;
-        }
-        tasks.live().forEach(this::noteIfMissed);
-        if (target == Target.NETWORK) {
-          coverage.findDirectBypass(added).ifPresent(why -> missed = why);
-        }
-        rules.remove(added);
-        undo.run();
-        recordEvent("ends: " + text);
-        warnIfWithoutEffect();
-        if (stopped != null
-            && activeFaults.stream().noneMatch(other -> stopped.equals(other.stopped))) {
-          restart(stopped);
+        if (activeFaults.contains(this)) {
+          complete(this::end);
         }
       }
-      if (missed != null) {
+    }
+
+    void end() {
+      tasks.live().forEach(this::noteIfMissed);
+      if (!activeFaults.remove(this)) {
+        return;
+      }
+      Losses.Loss loss =
+          losses.verified().stream()
+              .skip(earlierLosses)
+              .filter(each -> !Collections.disjoint(each.tasks(), affected))
+              .findFirst()
+              .orElse(null);
+      if (target == Target.NETWORK) {
+        coverage.findDirectBypass(added).ifPresent(why -> missed = why);
+      }
+      rules.remove(added);
+      undo.run();
+      recordEvent("ends: " + text);
+      warnIfWithoutEffect();
+      if (stopped != null
+          && activeFaults.stream().noneMatch(other -> stopped.equals(other.stopped))) {
+        restart(stopped);
+      }
+      if (loss != null) {
+        throw new ConflictException(text + " has ended early, because " + loss.cause());
+      } else if (missed != null) {
         throw new ConflictException(text + " has ended, but was incomplete: it " + missed);
       }
     }

@@ -3,7 +3,9 @@ package io.swarm4j.internal.faults;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.internal.Callbacks;
 import java.net.InetSocketAddress;
@@ -16,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +48,21 @@ final class LocalTasks {
   private final Map<TaskId, Supplier<Map<InetSocketAddress, String>>> destinations =
       new ConcurrentHashMap<>();
   private final Map<TaskId, Consumer<Boolean>> disks = new ConcurrentHashMap<>();
-  private final Map<TaskId, Peer> networkOwners = new ConcurrentHashMap<>();
+
+  /** The peer of the task that each slot has had most recently. */
+  private final Map<String, Peer> latest = new ConcurrentHashMap<>();
+
+  private final Map<String, List<NetworkId>> networksBySlot = new ConcurrentHashMap<>();
+
+  /**
+   * Maps the slot of each sidecar to the slot whose network namespace it shares. An entry outlasts
+   * the sidecar's task, so that a fault stays in force while the sidecar restarts.
+   */
+  private final Map<String, String> networkOwners = new ConcurrentHashMap<>();
+
+  /** The peer to which the packets of each slot's own network namespace are attributed. */
+  private final Map<String, Peer> namespaces = new ConcurrentHashMap<>();
+
   private final List<Consumer<LocalTask>> onEnd = new CopyOnWriteArrayList<>();
 
   record LocalTask(TaskId id, Peer peer, List<Ip> addresses, Container container) {}
@@ -56,6 +73,9 @@ final class LocalTasks {
     LocalTask task =
         new LocalTask(context.task().id(), peer, TaskAddresses.assigned(context), container);
     live.put(task.id(), task);
+    latest.put(peer.slot(), peer);
+    networksBySlot.put(
+        peer.slot(), context.task().attachments().stream().map(Attachment::network).toList());
     for (String name : NamedRoutes.namesOf(context)) {
       slotsByName.computeIfAbsent(name, first -> ConcurrentHashMap.newKeySet()).add(peer.slot());
     }
@@ -70,7 +90,6 @@ final class LocalTasks {
       List.of(covered, relayed, resolving).forEach(set -> set.remove(task.id()));
       destinations.remove(task.id());
       disks.remove(task.id());
-      networkOwners.remove(task.id());
     }
   }
 
@@ -88,6 +107,8 @@ final class LocalTasks {
 
   /** Makes {@link #at} find a container by the addresses that its engine has assigned. */
   void hasAddressesOnEngine(LocalTask task, Collection<Ip> addresses) {
+    namespaces.put(task.peer().slot(), task.peer());
+    networkOwners.remove(task.peer().slot());
     addresses.forEach(address -> byAddress.put(address, task));
   }
 
@@ -98,6 +119,16 @@ final class LocalTasks {
   /** Returns the slots whose tasks have or had a host name, which must be in lower case. */
   Set<String> slotsNamed(String host) {
     return slotsByName.getOrDefault(host, Set.of());
+  }
+
+  /** Checks whether the latest task of a slot is or was attached to a network. */
+  boolean isOn(String slot, NetworkId network) {
+    return networksBySlot.getOrDefault(slot, List.of()).contains(network);
+  }
+
+  /** Checks whether a task is a container in a network namespace that has a helper. */
+  boolean isContainer(LocalTask task) {
+    return namespaces.containsKey(onNetwork(task.peer()).slot());
   }
 
   @Nullable LocalTask at(Ip address) {
@@ -152,13 +183,36 @@ final class LocalTasks {
     return disks.get(task.id());
   }
 
-  void sharesNetwork(TaskId id, Peer owner) {
-    networkOwners.put(id, owner);
+  void sharesNetwork(LocalTask task, Peer owner) {
+    networkOwners.put(task.peer().slot(), owner.slot());
   }
 
   /** Returns the task in whose network namespace a container runs, or null if it has its own. */
   @Nullable Peer networkOwner(LocalTask task) {
-    return networkOwners.get(task.id());
+    Peer owner = onNetwork(task.peer());
+    return owner.equals(task.peer()) ? null : owner;
+  }
+
+  /**
+   * Returns the peer against which the traffic of a task is matched. For a sidecar, that is the
+   * owner of the network namespace.
+   */
+  Peer onNetwork(Peer task) {
+    String owner = networkOwners.get(task.slot());
+    return owner == null ? task : namespaces.getOrDefault(owner, task);
+  }
+
+  /** Returns the sidecars in the network namespace of a task, as if they ran on the task's node. */
+  Stream<Peer> sidecarsOf(Peer owner) {
+    return networkOwners.entrySet().stream()
+        .filter(entry -> entry.getValue().equals(owner.slot()))
+        .flatMap(entry -> Stream.ofNullable(latest.get(entry.getKey())))
+        .map(sidecar -> new Peer(owner.node(), sidecar.service(), sidecar.slot()));
+  }
+
+  /** Returns the peer of the latest task of a slot, which may have ended. */
+  @Nullable Peer latestOf(String slot) {
+    return latest.get(slot);
   }
 
   void relayed(TaskId id) {

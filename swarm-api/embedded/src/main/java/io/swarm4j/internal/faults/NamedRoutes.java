@@ -3,7 +3,9 @@ package io.swarm4j.internal.faults;
 import io.swarm4j.agent.PortMap;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
+import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Quota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.SlotKey;
@@ -12,6 +14,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.Printable;
 import io.swarm4j.store.View;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,7 +22,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NamedRoutes {
   private static final int MAX_WARNINGS = 100;
+  private static final Duration PROBE_LIMIT = Duration.ofSeconds(10);
 
   private final Routes routes;
   private final Set<String> warned = new HashSet<>();
@@ -58,16 +66,39 @@ final class NamedRoutes {
   }
 
   /**
+   * Returns a stage that completes when an open port of a host is mapped. The ports of a container
+   * are only polled, so a port that is not mapped yet is probed, which maps it if it is open.
+   */
+  CompletionStage<?> awaitMapping(String host, int port) {
+    List<LocalTask> tasks = liveIn(slots(normalized(host)));
+    return CompletableFuture.allOf(
+        tasks.stream()
+            .filter(task -> port > 0 && to(task, port).target() == null)
+            .filter(routes.tasks()::isContainer)
+            .map(
+                task ->
+                    task.container().probe(new Probe.Tcp(port), PROBE_LIMIT).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private static String normalized(String host) {
+    return host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+  }
+
+  private List<LocalTask> liveIn(Set<String> slots) {
+    return routes.tasks().live().stream()
+        .filter(task -> slots.contains(task.peer().slot()) && !task.addresses().isEmpty())
+        .toList();
+  }
+
+  /**
    * Returns the route to one of the tasks that a host stands for, or null if there is no such task.
    */
   @Nullable Route find(String host, int port) {
-    String name = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+    String name = normalized(host);
     Set<String> slots = slots(name);
     View view = routes.views().get();
-    List<LocalTask> tasks =
-        routes.tasks().live().stream()
-            .filter(task -> slots.contains(task.peer().slot()) && !task.addresses().isEmpty())
-            .toList();
+    List<LocalTask> tasks = liveIn(slots);
     if (slots.isEmpty()) {
       warn(
           name,
@@ -86,13 +117,43 @@ final class NamedRoutes {
             .toList();
     List<Route> best = preferred(all, route -> route.target() != null);
     return best.isEmpty()
-        ? null
+        ? toSilentSlot(slots)
         : best.get(Math.floorMod(turns.merge(name, 1, Integer::sum), best.size()));
+  }
+
+  /**
+   * Returns a route that stays silent if a fault cuts off a slot whose task has ended, as the
+   * power-off of its node does. Returns null if there is no such slot.
+   */
+  private @Nullable Route toSilentSlot(Set<String> slots) {
+    return slots.stream()
+        .flatMap(slot -> Stream.ofNullable(routes.tasks().latestOf(slot)))
+        .map(peer -> to(peer, null))
+        .filter(routes::isBlocked)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the slots that a name of the form {@code SERVICE.NETWORK} stands for. */
+  private Set<String> slotsOnNetwork(String name) {
+    View view = routes.views().get();
+    Set<String> found = new HashSet<>();
+    for (Network network : view.in("").networks()) {
+      String suffix = "." + network.name().toLowerCase(Locale.ROOT);
+      if (name.endsWith(suffix)) {
+        found.addAll(
+            routes.tasks().slotsNamed(name.substring(0, name.length() - suffix.length())).stream()
+                .filter(slot -> routes.tasks().isOn(slot, network.id()))
+                .collect(Collectors.toSet()));
+      }
+    }
+    return found;
   }
 
   private Set<String> slots(String name) {
     if (!name.matches("((25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)(\\.(?=.)|$)){4}")) {
-      return routes.tasks().slotsNamed(name);
+      Set<String> named = routes.tasks().slotsNamed(name);
+      return named.isEmpty() ? slotsOnNetwork(name) : named;
     }
     LocalTask task = routes.tasks().at(Ip.parse(name));
     return task == null
@@ -121,7 +182,17 @@ final class NamedRoutes {
         ports == null
             ? new InetSocketAddress(address.toInetAddress(), port)
             : ports.find(address, port);
-    return new Route(Peer.ofApplication(""), task.peer(), Route.Kind.DIRECT, null, null, target);
+    return to(task.peer(), target);
+  }
+
+  private Route to(Peer task, @Nullable InetSocketAddress target) {
+    return new Route(
+        Peer.ofApplication(""),
+        routes.tasks().onNetwork(task),
+        Route.Kind.DIRECT,
+        null,
+        null,
+        target);
   }
 
   private void warn(String host, String why) {

@@ -72,10 +72,12 @@ final class PacketSwitch implements PacketFaults {
   }
 
   @Override
-  public void share(TaskId task, Namespace namespace) {
+  public synchronized void share(TaskId id, Namespace namespace) {
     End owner = ends.get(namespace);
-    if (owner != null) {
+    LocalTask task = tasks.get(id);
+    if (owner != null && task != null) {
       tasks.sharesNetwork(task, owner.peer());
+      enforce();
     }
   }
 

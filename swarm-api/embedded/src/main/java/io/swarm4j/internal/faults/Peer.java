@@ -26,6 +26,10 @@ record Peer(String node, String service, String slot) {
     return new Peer(node, "", Faults.APPLICATION);
   }
 
+  boolean isApplication() {
+    return slot.equals(Faults.APPLICATION);
+  }
+
   boolean isTask() {
     return !service.isEmpty();
   }

@@ -61,13 +61,25 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
       // it. A port that the container has opened just now may not be mapped yet.
       target = ports.find(called.addresses().get(0), destination.getPort());
       if (target == null) {
-        return new Route(caller.peer(), called.peer(), Route.Kind.DIRECT, own, null, destination);
+        return new Route(
+            caller.peer(),
+            tasks.onNetwork(called.peer()),
+            Route.Kind.DIRECT,
+            own,
+            null,
+            destination);
       }
     }
     if (called != null) {
       return called.id().equals(caller.id())
           ? null
-          : new Route(caller.peer(), called.peer(), Route.Kind.DIRECT, own, source, target);
+          : new Route(
+              caller.peer(),
+              tasks.onNetwork(called.peer()),
+              Route.Kind.DIRECT,
+              own,
+              source,
+              target);
     }
     Peer node = ports == null ? nodeAt(view, address) : null;
     return node == null
@@ -106,8 +118,11 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
       return Peer.ofNode("");
     }
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
-    return new Peer(
-        node == null ? "" : node.hostname(), service.qualifiedName(), view.qualifiedNameOf(task));
+    return tasks.onNetwork(
+        new Peer(
+            node == null ? "" : node.hostname(),
+            service.qualifiedName(),
+            view.qualifiedNameOf(task)));
   }
 
   /**
@@ -167,7 +182,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
             .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
             .flatMap(task -> task.attachments().stream().limit(1))
             .flatMap(attachment -> Stream.ofNullable(tasks.at(attachment.address())))
-            .map(LocalTask::peer)
+            .map(task -> tasks.onNetwork(task.peer()))
             .toList();
   }
 }

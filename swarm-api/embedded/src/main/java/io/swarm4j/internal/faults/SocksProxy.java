@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +38,16 @@ final class SocksProxy implements RelayLoop.Relay {
   private static final byte UNSUPPORTED_COMMAND = 7;
   private static final byte UNSUPPORTED_ADDRESS = 8;
 
+  private static final String NOT_HTTP =
+      "The proxy of the swarm speaks SOCKS5, not HTTP. Give the client a proxy of the type"
+          + " Proxy.Type.SOCKS. A client without SOCKS5, such as java.net.http, needs a published"
+          + " port.";
+
   private final RelayLoop loop;
   private final NamedRoutes routes;
   private final Function<Route, StreamRelay> relays;
   private final ServerSocketChannel listener;
+  private boolean hasWarnedOfHttp;
 
   private SocksProxy(RelayLoop loop, NamedRoutes routes, Function<Route, StreamRelay> relays)
       throws IOException {
@@ -84,6 +91,9 @@ final class SocksProxy implements RelayLoop.Relay {
     private final SocketChannel client;
     private final ByteBuffer message = ByteBuffer.allocate(MAX_MESSAGE);
     private boolean greeted;
+    private boolean speaksHttp;
+    private boolean requested;
+    private boolean closed;
     private @Nullable StreamRelay relay;
 
     Handshake(SocketChannel client) {
@@ -94,8 +104,12 @@ final class SocksProxy implements RelayLoop.Relay {
     public void advance() {
       try {
         loop.await(client, SelectionKey.OP_READ, this);
-        if (relay != null) {
+        if (speaksHttp) {
+          discardInput();
+        } else if (relay != null) {
           awaitRelay(relay);
+        } else if (requested) {
+          closeIfGivenUp();
         } else if (greeted) {
           readRequest();
         } else {
@@ -110,7 +124,9 @@ final class SocksProxy implements RelayLoop.Relay {
       if (!has(2)) {
         return;
       }
-      if (message.get(0) != VERSION) {
+      if (message.get(0) >= 'A' && message.get(0) <= 'Z') { // The method of an HTTP request.
+        answerInHttp();
+      } else if (message.get(0) != VERSION) {
         close();
       } else if (has(2 + unsigned(1))) {
         greeted =
@@ -120,6 +136,30 @@ final class SocksProxy implements RelayLoop.Relay {
         if (!greeted) {
           close();
         }
+      }
+    }
+
+    private void answerInHttp() throws IOException {
+      if (!hasWarnedOfHttp) {
+        hasWarnedOfHttp = true;
+        FaultsApi.report("a client has sent HTTP to the proxy. " + NOT_HTTP);
+      }
+      // A client whose CONNECT request fails shows only the status line.
+      client.write(
+          US_ASCII.encode(
+              "HTTP/1.1 501 This proxy speaks SOCKS5, not HTTP\r\nContent-Type: text/plain\r\n"
+                  + "Connection: close\r\nContent-Length: "
+                  + NOT_HTTP.length()
+                  + "\r\n\r\n"
+                  + NOT_HTTP));
+      client.shutdownOutput();
+      speaksHttp = true;
+    }
+
+    /** Reads until the client closes, because closing with unread data would reset the answer. */
+    private void discardInput() throws IOException {
+      if (client.read(loop.scratch()) < 0) {
+        close();
       }
     }
 
@@ -153,23 +193,37 @@ final class SocksProxy implements RelayLoop.Relay {
       }
     }
 
-    private void connect(String host, int port) throws IOException {
-      Route route = routes.find(host, port);
-      if (route == null) {
-        refuse(HOST_UNREACHABLE);
+    private void connect(String host, int port) {
+      requested = true;
+      message.clear();
+      CompletionStage<?> mapped = routes.awaitMapping(host, port);
+      Callbacks.whenComplete(mapped, (done, failure) -> loop.execute(() -> dial(host, port)));
+    }
+
+    private void dial(String host, int port) {
+      if (closed) {
         return;
       }
-      message.clear();
+      Route route = routes.find(host, port);
+      if (route == null) {
+        Closeables.quietly(() -> reply(HOST_UNREACHABLE));
+        close();
+        return;
+      }
       relay = relays.apply(route);
       Callbacks.thenAccept(relay.dialled(), connected -> loop.execute(() -> loop.advance(this)));
     }
 
+    /** Detects a client that has closed. A client must send nothing before the reply. */
+    private void closeIfGivenUp() throws IOException {
+      if (has(1)) {
+        close();
+      }
+    }
+
     private void awaitRelay(StreamRelay opened) throws IOException {
       if (!opened.dialled().isDone()) {
-        // The read detects a client that has given up. A client must send nothing before the reply.
-        if (has(1)) {
-          close();
-        }
+        closeIfGivenUp();
       } else if (opened.dialled().join()) {
         reply(SUCCEEDED);
         loop.remove(this);
@@ -204,6 +258,7 @@ final class SocksProxy implements RelayLoop.Relay {
 
     @Override
     public void close() {
+      closed = true;
       loop.remove(this);
       Closeables.quietly(client);
       if (relay != null) {

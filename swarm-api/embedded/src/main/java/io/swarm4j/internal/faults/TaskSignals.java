@@ -1,5 +1,6 @@
 package io.swarm4j.internal.faults;
 
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.model.ConflictException;
@@ -35,10 +36,14 @@ final class TaskSignals {
    */
   void freeze(String fault, List<LocalTask> tasks) {
     tasks.forEach(task -> frozen.merge(task.id(), 1, Integer::sum));
-    String refusals = send("STOP", tasks);
-    if (!refusals.isEmpty()) {
-      thaw(tasks);
-      throw new ConflictException(fault + " is refused: " + refusals);
+    try {
+      String refusals = send("STOP", tasks);
+      if (!refusals.isEmpty()) {
+        throw new ConflictException(fault + " is refused: " + refusals);
+      }
+    } catch (RuntimeException failure) {
+      Closeables.undoAfter(failure, () -> thaw(tasks));
+      throw failure;
     }
   }
 

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.ContainerNetwork;
-import com.github.dockerjava.api.model.Volume;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerTools;
@@ -19,6 +18,7 @@ import io.swarm4j.model.NetworkSpec;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +39,10 @@ import org.slf4j.LoggerFactory;
  * Owns the containers, networks and volumes that one swarm has on a shared engine. They have the
  * session's id in a label, and networks and volumes also in their names, so sessions do not meet.
  *
- * <p>The first container of a session is its <em>anchor</em>, a helper that exits when the JVM's
- * connection ends. A new session removes everything whose anchor has exited. That works for the
- * leftovers of any machine, and needs no access to the engine from a container.
+ * <p>The first container of a session is its {@link Anchor}, which outlives the JVM's connection by
+ * a grace period. A new session removes the objects of the sessions that have ended. If the owner
+ * of a session is on this machine, its {@link SessionLock} decides that. Otherwise the anchor does,
+ * which works for the leftovers of any machine, and needs no access to the engine from a container.
  *
  * <p>This class is thread-safe, and its methods block.
  */
@@ -54,35 +55,42 @@ final class EngineSession implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineSession.class);
   private static final String ANCHOR = "io.swarm4j.session.anchor";
 
-  /** How long an anchor that has not started yet counts as alive. */
-  private static final Duration MAX_START = Duration.ofMinutes(5);
-
   private static final int MAX_LABEL = 63;
 
   private final ContainerTools tools;
   private final EngineConnection engine;
   private final String id;
   private final String helperImage;
-  private final String anchorId;
-  private final CompletableFuture<HelperContainer> anchor;
+  private final Duration grace;
+  private final PodLosses losses;
+  private final SessionLock lock;
+  private final Anchor anchor;
   private final AtomicInteger helpers = new AtomicInteger();
   private final Map<String, String> networks = new ConcurrentHashMap<>();
 
   /**
    * Creates the anchor, starts it in the background, and removes the leftovers of dead sessions.
+   *
+   * @param grace how long a session counts as alive without a connection to its owner
    */
-  EngineSession(ContainerTools tools, String id, String helperImage) {
+  EngineSession(
+      ContainerTools tools, String id, String helperImage, Duration grace, PodLosses losses) {
     this.tools = tools;
     this.engine = tools.engine();
     this.id = id;
     this.helperImage = helperImage;
-    this.anchorId =
-        engine.create(
-            helper("anchor")
-                .withLabels(Map.of(LABEL, id, ANCHOR, ""))
-                .withVolumes(new Volume(FILES)),
-            Map.of());
-    this.anchor = tools.work().call(() -> HelperContainer.start(tools, anchorId));
+    this.grace = grace;
+    this.losses = losses;
+    this.lock = SessionLock.acquire(id);
+    this.anchor =
+        Closeables.startOrUndo(
+            () ->
+                new Anchor(
+                    tools,
+                    () -> helper("anchor").withLabels(Map.of(LABEL, id, ANCHOR, "")),
+                    grace,
+                    losses::ofEngine),
+            () -> lock.release(false));
     try {
       removeDeadSessions();
     } catch (RuntimeException failure) {
@@ -93,16 +101,20 @@ final class EngineSession implements AutoCloseable {
 
   /** Waits until the anchor runs, which shows that the helper image works. */
   void awaitAnchor() throws InterruptedException, ExecutionException {
-    anchor.get();
+    anchor.awaitStart();
   }
 
-  String anchorId() {
-    return anchorId;
+  Anchor anchor() {
+    return anchor;
+  }
+
+  PodLosses losses() {
+    return losses;
   }
 
   /** Returns the path on the engine's host of the anchor's folder {@link #FILES}. */
   String filesOnHost() {
-    return Objects.requireNonNull(tools.onEngine().inspect(anchorId).getMounts()).stream()
+    return Objects.requireNonNull(tools.onEngine().inspect(anchor.id()).getMounts()).stream()
         .filter(mount -> FILES.equals(String.valueOf(mount.getDestination())))
         .map(InspectContainerResponse.Mount::getSource)
         .findFirst()
@@ -235,17 +247,46 @@ final class EngineSession implements AutoCloseable {
     }
     List<JsonNode> anchors = list("/containers/json?all=1&", ANCHOR);
     long now = anchors.stream().mapToLong(each -> each.path("Created").asLong()).max().orElse(0);
-    for (JsonNode each : anchors) {
-      String state = each.path("State").asText();
-      boolean young = now - each.path("Created").asLong() < MAX_START.toSeconds();
-      if (state.matches("running|paused") || (young && !state.matches("exited|dead|stopped"))) {
-        sessions.remove(each.path("Labels").path(LABEL).asText());
+    for (String other : sessions) {
+      boolean ended =
+          switch (SessionLock.ownerOf(other)) {
+            case ALIVE -> false;
+            case GONE -> true;
+            case UNKNOWN ->
+                anchors.stream()
+                    .filter(each -> each.path("Labels").path(LABEL).asText().equals(other))
+                    .allMatch(each -> hasExpired(each, now));
+          };
+      if (ended) {
+        LOG.info("the containers that the ended test run {} has left are removed", other);
+        if (removeSession(other)) {
+          SessionLock.delete(other);
+        }
       }
     }
-    for (String dead : sessions) {
-      LOG.info("the containers that the ended test run {} has left are removed", dead);
-      removeSession(dead);
+  }
+
+  /**
+   * Checks whether the anchor of another session has been without its owner for the grace period.
+   * An anchor that has stopped for another reason, such as a restart of the engine, may yet be
+   * started again by its owner.
+   *
+   * @param now the engine's time, in seconds since the epoch
+   */
+  private boolean hasExpired(JsonNode listed, long now) {
+    JsonNode state =
+        engine
+            .get("/containers/" + listed.path("Id").asText() + "/json", Map.of())
+            .json()
+            .path("State");
+    if (!state.isObject()
+        || state.path("Running").asBoolean()
+        || state.path("Paused").asBoolean()) {
+      return false;
     }
+    long finished = OffsetDateTime.parse(state.path("FinishedAt").asText()).toEpochSecond();
+    return state.path("ExitCode").asInt() == Anchor.EXPIRED
+        || now - Math.max(finished, listed.path("Created").asLong()) > grace.toSeconds();
   }
 
   private List<JsonNode> list(String path, String label) {
@@ -292,15 +333,17 @@ final class EngineSession implements AutoCloseable {
 
   @Override
   public void close() {
-    HelperContainer started = anchor.exceptionally(failed -> null).join();
+    losses.prepareToClose();
+    anchor.stopReconnecting();
+    boolean complete = false;
     try {
-      if (!removeSession(id)) {
+      complete = removeSession(id);
+      if (!complete) {
         LOG.warn("some containers, networks or volumes remain; the next run removes them");
       }
     } finally {
-      if (started != null) {
-        started.disconnect();
-      }
+      anchor.disconnect();
+      lock.release(!complete);
     }
   }
 }

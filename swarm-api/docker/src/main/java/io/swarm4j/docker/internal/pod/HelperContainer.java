@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +54,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HelperContainer.class);
-  private static final Duration KEEP_ALIVE = Duration.ofSeconds(20);
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
   private static final int DNS_PORT = 53;
   private static final int DRAIN_POLLS = 20;
   private static final long DRAIN_POLL_MILLIS = 25;
@@ -68,6 +69,8 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   private final Map<Integer, Acceptor> acceptors = new ConcurrentHashMap<>();
   private final Set<Integer> listening = new HashSet<>();
   private final CompletableFuture<String> ended = new CompletableFuture<>();
+  private volatile boolean dismissed;
+  private volatile boolean lost;
   private volatile Map<String, Ip> addresses = Map.of();
   private volatile Set<Ip> gateways = Set.of();
   private volatile Set<Ip> outside = Set.of();
@@ -90,7 +93,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   static CreateContainerCmd command(EngineConnection engine, String image) {
     return engine
         .create(image)
-        .withEntrypoint("python3", "-I", "-S", "-c", program())
+        .withEntrypoint(commandLine())
         .withUser("0")
         .withStopSignal("SIGKILL")
         .withStdinOpen(true)
@@ -102,6 +105,12 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
                 .withNetworkMode("none")
                 // The output is the traffic of the containers, which must not be stored.
                 .withLogConfig(new NamedLogConfig(new LogDriver("none", Map.of()))));
+  }
+
+  /** Returns the command line of the helper's program, whose head describes the arguments. */
+  static String[] commandLine(String... arguments) {
+    return Stream.concat(Stream.of("python3", "-I", "-S", "-c", program()), Stream.of(arguments))
+        .toArray(String[]::new);
   }
 
   private static String program() {
@@ -118,12 +127,37 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
     String path = "/" + engine.version() + "/containers/" + id + "/attach";
     HijackedStream stream =
         HijackedStream.open(engine, tools.work(), path + "?stream=1&stdin=1&stdout=1&stderr=1", "");
+    return greet(tools, id, stream, () -> tools.onEngine().start(id));
+  }
+
+  /** Starts another instance of the program in a running helper, and blocks until it runs. */
+  static HelperContainer join(ContainerTools tools, String id, String... arguments)
+      throws IOException {
+    EngineConnection engine = tools.engine();
+    String command =
+        engine
+            .calls()
+            .execCreateCmd(id)
+            .withAttachStdin(true)
+            .withAttachStdout(true)
+            .withAttachStderr(true)
+            .withCmd(commandLine(arguments))
+            .exec()
+            .getId();
+    String path = "/" + engine.version() + "/exec/" + command + "/start";
+    HijackedStream stream =
+        HijackedStream.open(engine, tools.work(), path, "{\"Detach\":false,\"Tty\":false}");
+    return greet(tools, id, stream, () -> {});
+  }
+
+  private static HelperContainer greet(
+      ContainerTools tools, String id, HijackedStream stream, Runnable start) throws IOException {
     HelperContainer helper = new HelperContainer(tools, id, new HelperChannel(stream));
     CompletableFuture<String> greeting = helper.expect(0);
     try {
       tools.work().execute(helper.channel::write);
       tools.work().execute(helper::read);
-      tools.onEngine().start(id);
+      start.run();
       helper.await(greeting);
       helper.keepAlive();
       return helper;
@@ -163,6 +197,16 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
     return ended;
   }
 
+  /** Checks whether the connection to the helper has ended although this JVM did not close it. */
+  boolean isLost() {
+    return lost;
+  }
+
+  /** Returns a future that completes when the helper has answered, or fails when it has ended. */
+  CompletableFuture<String> ping() {
+    return send("ping");
+  }
+
   /**
    * Sends an empty request regularly, because a proxy before the engine may close an idle
    * connection.
@@ -176,6 +220,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
 
   private void read() {
     String error = channel.read(this::dispatch);
+    lost = !dismissed;
     channel.close();
     ended.complete("its helper container has exited" + (error.isEmpty() ? "" : ": " + error));
     requests.values().forEach(this::failIfEnded);
@@ -216,10 +261,14 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
 
   /** Sends a request to the helper's program, and blocks until the program has answered. */
   String ask(String request) throws IOException {
+    return await(send(request));
+  }
+
+  private CompletableFuture<String> send(String request) {
     int number = lastChannel.addAndGet(2);
     CompletableFuture<String> answer = expect(number);
     channel.send(Frame.of(Type.REQUEST, number, request));
-    return await(answer);
+    return answer;
   }
 
   private String await(CompletableFuture<String> answer) throws IOException {
@@ -452,6 +501,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   /** Stops the helper, which releases its addresses and names. This method blocks. */
   @Override
   public void close() {
+    dismissed = true;
     try {
       // After a kill, Podman would release the addresses only some time later.
       tools.engine().calls().stopContainerCmd(id).withTimeout(0).exec();
@@ -463,6 +513,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
 
   /** Closes the connection to the helper, which then exits by itself. */
   void disconnect() {
+    dismissed = true;
     channel.close();
   }
 }

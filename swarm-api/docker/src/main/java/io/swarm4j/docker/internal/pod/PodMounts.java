@@ -161,7 +161,7 @@ final class PodMounts {
       }
     }
     if (!inAnchor.isEmpty()) {
-      copy(inAnchor, session.anchorId(), EngineSession.FILES);
+      copy(inAnchor, session.anchor().id(), EngineSession.FILES);
       String folder = session.filesOnHost();
       inAnchor.forEach(
           (name, file) ->

@@ -19,6 +19,7 @@ import io.swarm4j.model.Network;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -106,7 +107,7 @@ record PodPlan(TaskContext task, EngineOptions settings) {
         for (String name : serviceNames(service, attachment.aliases())) {
           names.addAll(List.of(name, "tasks." + name, task.task().slot() + "." + name));
         }
-        ContainerNetwork place = new ContainerNetwork().withAliases(List.copyOf(names));
+        ContainerNetwork place = new ContainerNetwork().withAliases(alsoQualified(names, network));
         String key = EngineOptions.OfNetwork.of(network.spec().labels()).key();
         String fixed = settings.ipv4Addresses().getOrDefault(key, "");
         if (!fixed.isEmpty()) {
@@ -143,6 +144,16 @@ record PodPlan(TaskContext task, EngineOptions settings) {
         .filter(entry -> entry.endsWith(":host-gateway"))
         .forEach(entry -> names.add(entry.substring(0, entry.indexOf(':'))));
     return names;
+  }
+
+  /**
+   * Returns each name by itself and followed by the name of the network, as in {@code
+   * db.shop_default}. The engine would append only its own name for the network.
+   */
+  static List<String> alsoQualified(Collection<String> names, Network network) {
+    return Stream.concat(names.stream(), names.stream().map(name -> name + "." + network.name()))
+        .distinct()
+        .toList();
   }
 
   static List<String> serviceNames(String service, List<String> aliases) {

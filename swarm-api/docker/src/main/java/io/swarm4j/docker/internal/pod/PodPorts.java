@@ -79,7 +79,8 @@ final class PodPorts implements AutoCloseable {
     return scan;
   }
 
-  private Set<Integer> scanStreams() throws IOException {
+  /** Maps and returns the TCP ports on which the container listens now. This method blocks. */
+  Set<Integer> scanStreams() throws IOException {
     Set<Integer> ports = bridge.streamPorts();
     for (int port : ports) {
       map(port, true);

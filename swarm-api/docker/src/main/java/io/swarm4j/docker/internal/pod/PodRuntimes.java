@@ -18,6 +18,7 @@ import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.image.PulledImages;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.internal.Losses;
 import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Payload;
@@ -67,6 +68,7 @@ final class PodRuntimes implements ContainerRuntimes {
   private final CompletableFuture<Connected> connected = new CompletableFuture<>();
   private volatile @Nullable Thread connecting;
   private final Closeables resources = new Closeables();
+  private final PodLosses losses = new PodLosses();
   private volatile @Nullable Parts parts;
 
   private record Connected(ContainerTools tools, SessionImages images, EngineSession session) {}
@@ -134,7 +136,9 @@ final class PodRuntimes implements ContainerRuntimes {
       SessionImages images = new SessionImages(tools, this::secret);
       connected.complete(
           new Connected(
-              tools, images, resources.own(new EngineSession(tools, id, images.helper()))));
+              tools,
+              images,
+              resources.own(new EngineSession(tools, id, images.helper(), Anchor.GRACE, losses))));
     } catch (InterruptedException | RuntimeException | Error failure) {
       connected.completeExceptionally(failure);
     }
@@ -156,6 +160,7 @@ final class PodRuntimes implements ContainerRuntimes {
     Connected engine = awaitConnection();
     EngineSession session = engine.session();
     Pods pods = new Pods(engine.tools(), session, views, faults);
+    losses.watch(session.anchor(), () -> pods.tasksIn(null));
     ProgramFronts fronts = resources.own(new ProgramFronts(session, views, pods));
     parts =
         new Parts(
@@ -308,7 +313,13 @@ final class PodRuntimes implements ContainerRuntimes {
   }
 
   @Override
+  public Losses losses() {
+    return losses;
+  }
+
+  @Override
   public void prepareToClose() {
+    losses.prepareToClose();
     Parts own = parts;
     if (own != null) {
       own.pods().prepareToClose();

@@ -420,7 +420,7 @@ final class PodTask extends EngineTask {
     PodPorts known = ports;
     ProbeResult result;
     if (known != null && probe instanceof Probe.Tcp tcp) {
-      boolean open = known.scan().toCompletableFuture().get().contains(tcp.port());
+      boolean open = known.scanStreams().contains(tcp.port());
       return new ProbeResult(
           open, open ? 0 : 1, open ? "" : "nothing listens on port " + tcp.port());
     } else if (known != null && probe instanceof Probe.Http http) {

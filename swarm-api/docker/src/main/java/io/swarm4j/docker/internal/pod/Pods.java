@@ -18,14 +18,17 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
 import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -178,6 +181,7 @@ final class Pods {
   private Pod.Namespace newNamespace(PodPlan plan, HostConfig ofTask) throws IOException {
     Map<String, ContainerNetwork> endpoints = plan.endpoints(session, views.get());
     HelperContainer helper = startHelper(plan, ofTask, endpoints);
+    session.losses().watch(helper, plan.task().name(), () -> tasksIn(helper));
     if (faults != null && !plan.isOnHost()) {
       helper.resolveHost(PodPlan.namesOfHost(ofTask));
     }
@@ -254,6 +258,24 @@ final class Pods {
     if (namespace != null || PodPlan.of(task).networkMode().equals("none")) {
       relays.covers(task.task().id());
     }
+  }
+
+  /**
+   * Returns the latest task of each pod in the namespace of a helper.
+   *
+   * @param helper the helper, or null to select the pods that have none
+   */
+  Set<TaskId> tasksIn(@Nullable HelperContainer helper) {
+    Set<TaskId> tasks = new HashSet<>();
+    for (Slot slot : slots.values()) {
+      Pod pod = slot.pod;
+      PodTask task = pod == null ? null : pod.latest();
+      Pod.Namespace namespace = pod == null ? null : pod.namespace();
+      if (task != null && Objects.equals(helper, namespace == null ? null : namespace.helper())) {
+        tasks.add(task.task());
+      }
+    }
+    return tasks;
   }
 
   /** Returns the task whose container has an address on the engine, or null if there is none. */

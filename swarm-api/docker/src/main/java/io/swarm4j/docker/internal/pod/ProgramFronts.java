@@ -131,9 +131,12 @@ final class ProgramFronts implements AutoCloseable {
       Map<String, ContainerNetwork> endpoints = new LinkedHashMap<>();
       names.forEach(
           (network, aliases) ->
-              endpoints.put(session.network(network), new ContainerNetwork().withAliases(aliases)));
+              endpoints.put(
+                  session.network(network),
+                  new ContainerNetwork().withAliases(PodPlan.alsoQualified(aliases, network))));
       front = new Front(session.start(session.helper(program.name()), endpoints), names);
       fronts.put(program.id(), front);
+      session.losses().watch(front.helper(), program.name(), Set::of);
     }
     return front.helper();
   }

@@ -4,6 +4,10 @@ The helper opens sockets and routes packets in its network namespace on behalf o
 no decisions of its own, and it exits when its input ends. It imports only modules that a minimal
 Python 3.7 has, because users may choose the image.
 
+The anchor of a session outlives its input. With the arguments "anchor FOLDER SECONDS", the program
+exits only when it has had no connection for that time. A later connection is another process in
+the same container, with the arguments "contact FOLDER", which holds a lock on that folder.
+
 A frame consists of a type (one byte), a channel (four bytes), a length (four bytes) and a payload.
 """
 
@@ -24,6 +28,7 @@ HEADER = struct.Struct("!BII")
 WINDOW = 256 * 1024  # The number of bytes that a stream may send before it needs more credit.
 CHUNK = 64 * 1024
 LOOKUP_SECONDS = 2
+EXPIRED = 75  # The exit code of an anchor whose owner has not connected in time.
 TUN_NAME = b"faults0"
 NEW_ROUTE, DELETE_ROUTE, NEW_RULE, DELETE_RULE = 24, 25, 32, 33
 INBOUND, OUTBOUND, MAIN, LOCAL = 241, 242, 254, 255  # The numbers of routing tables.
@@ -408,4 +413,29 @@ def main() -> None:
             del received[: HEADER.size + length]
 
 
-main()
+def linger(folder: int, seconds: float) -> None:
+    """Returns when no other process has locked the folder for the given time."""
+    deadline = time.monotonic() + seconds
+    while True:
+        try:
+            fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            if time.monotonic() > deadline:
+                return
+            fcntl.flock(folder, fcntl.LOCK_UN)
+        except BlockingIOError:
+            deadline = time.monotonic() + seconds
+        time.sleep(0.5)
+
+
+def run(role: str = "helper", folder: str = "", seconds: str = "") -> None:
+    if role == "contact":
+        fcntl.flock(os.open(folder, os.O_RDONLY), fcntl.LOCK_SH)
+    try:
+        main()
+    finally:
+        if role == "anchor":
+            linger(os.open(folder, os.O_RDONLY), float(seconds))
+            os._exit(EXPIRED)
+
+
+run(*sys.argv[1:])

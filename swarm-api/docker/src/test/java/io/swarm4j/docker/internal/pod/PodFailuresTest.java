@@ -3,6 +3,7 @@ package io.swarm4j.docker.internal.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.Container;
 import io.swarm4j.docker.EngineProxy;
@@ -14,6 +15,8 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.image.PulledImages;
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.Losses;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.ServiceSpec;
@@ -28,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,6 +43,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that the containers of a test recover from single failures of the engine and of helpers.
@@ -95,6 +101,10 @@ class PodFailuresTest {
             .start());
   }
 
+  private EngineSession newSession(String id, Duration grace) {
+    return resources.own(new EngineSession(tools, id, image, grace, new PodLosses()));
+  }
+
   private static ServiceSpec sleeper() {
     return ServiceSpec.builder()
         .name("box")
@@ -113,15 +123,97 @@ class PodFailuresTest {
   void aSessionThatFailsToStartRemovesItsAnchor() {
     proxy.rule(request -> request.contains("/volumes?") ? Fate.CUT_BEFORE : Fate.PASS);
 
-    assertThatThrownBy(() -> new EngineSession(tools, "failed", image))
+    assertThatThrownBy(() -> newSession("failed", Anchor.GRACE))
         .isInstanceOf(RuntimeException.class);
 
     assertThat(host.docker("ps", "-aq", "--filter", "label=io.swarm4j.session=failed")).isEmpty();
   }
 
+  /** Starts a session whose owner seems to be on another machine. */
+  private EngineSession remoteSession(String id, Duration grace) throws Exception {
+    EngineSession session = newSession(id, grace);
+    session.awaitAnchor();
+    SessionLock.delete(id);
+    return session;
+  }
+
+  private boolean survivesAnotherSession(String id) {
+    new EngineSession(tools, "next", image, Anchor.GRACE, new PodLosses()).close();
+    return !host.docker("ps", "-aq", "--filter", "label=io.swarm4j.session=" + id).isEmpty();
+  }
+
+  @Test
+  void anAnchorOutlivesItsConnectionAndIsReconnected() throws Exception {
+    EngineSession session = remoteSession("cut", Anchor.GRACE);
+    session.losses().watch(session.anchor(), Set::of);
+
+    for (int round = 0; round < 2; round++) {
+      HelperContainer former = session.anchor().contact();
+      former.disconnect();
+      former.ended().get();
+
+      assertThat(session.losses().verified()).isEmpty();
+      assertThat(session.anchor().contact()).isNotSameAs(former);
+    }
+    assertThat(survivesAnotherSession("cut")).isTrue();
+  }
+
+  @Test
+  void aSessionOfAnUnknownOwnerIsRemovedOnlyAfterItsGracePeriod() throws Exception {
+    EngineSession stopped = remoteSession("stopped", Anchor.GRACE);
+    EngineSession silent = remoteSession("silent", Duration.ofSeconds(1));
+    stopped.anchor().stopReconnecting();
+    silent.anchor().stopReconnecting();
+
+    host.docker("kill", stopped.anchor().id());
+    silent.anchor().disconnect();
+
+    assertThat(host.docker("wait", silent.anchor().id())).isEqualTo("" + Anchor.EXPIRED);
+    assertThat(survivesAnotherSession("silent")).isFalse();
+    assertThat(survivesAnotherSession("stopped")).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"kill, was stopped", "rm --force, anchor container was"})
+  void aLostAnchorIsReportedAndReplaced(String command, String cause) throws Exception {
+    EngineSession session = newSession("lost", Anchor.GRACE);
+    session.awaitAnchor();
+    session.losses().watch(session.anchor(), Set::of);
+
+    host.docker((command + " " + session.anchor().id()).split(" "));
+
+    assertThat(session.losses().verified())
+        .map(Losses.Loss::cause)
+        .singleElement()
+        .asString()
+        .contains(cause);
+    Polling.until("a running anchor", () -> !session.anchor().contact().ended().isDone());
+  }
+
+  @Test
+  void closingAFaultThrowsOnlyIfALossHasEndedIt() {
+    Swarm swarm = startSwarm();
+    swarm.services().apply(sleeper());
+    swarm.services().awaitConverged("box", LIMIT);
+    Faults.Active healed = swarm.faults().freeze("box");
+    swarm.faults().heal();
+    Faults.Active frozen = swarm.faults().freeze("box");
+    Faults.Active isolated = swarm.faults().isolation("box");
+
+    host.docker("kill", helperOf("box"));
+
+    for (Faults.Active fault : List.of(frozen, isolated)) {
+      assertThatThrownBy(fault::close)
+          .isInstanceOf(ConflictException.class)
+          .hasMessageContaining(fault + " has ended early, because the helper container of box.1");
+      fault.close();
+    }
+    healed.close();
+  }
+
   @Test
   void aPortThatCouldNotBeOpenedDoesNotCountAsOpen() throws IOException {
-    EngineSession session = resources.own(new EngineSession(tools, "listen", image));
+    EngineSession session = newSession("listen", Anchor.GRACE);
     HelperContainer helper = resources.own(session.start(session.helper("front"), Map.of()));
     helper.ask("listen 80");
 

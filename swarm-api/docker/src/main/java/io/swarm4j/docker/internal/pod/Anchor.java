@@ -1,0 +1,153 @@
+package io.swarm4j.docker.internal.pod;
+
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.model.Volume;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.EngineContainers;
+import io.swarm4j.time.internal.Callbacks;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The first container of an {@link EngineSession}, which shows other swarms that the session is
+ * alive. The anchor runs while this JVM is connected to it, and for a grace period afterwards.
+ *
+ * <p>This class restores a broken connection in the background. If the container has stopped or has
+ * been removed, it reports that loss and starts the anchor again. This class is thread-safe.
+ */
+final class Anchor {
+  /** How long an anchor keeps running without a connection to its owner. */
+  static final Duration GRACE = Duration.ofMinutes(5);
+
+  /** The exit code of an anchor whose grace period has ended. */
+  static final int EXPIRED = 75;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Anchor.class);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
+  private final ContainerTools tools;
+  private final Supplier<CreateContainerCmd> commands;
+  private final Duration grace;
+  private final Consumer<String> losses;
+  private final CompletableFuture<Boolean> started;
+  private volatile String id;
+  private volatile @Nullable HelperContainer contact;
+  private boolean hasReportedLoss;
+  private boolean closed;
+
+  /**
+   * Creates the container, and starts it in the background.
+   *
+   * @param commands returns the command that creates a helper with the labels of an anchor
+   * @param losses receives a message if the container has stopped or has been removed
+   */
+  Anchor(
+      ContainerTools tools,
+      Supplier<CreateContainerCmd> commands,
+      Duration grace,
+      Consumer<String> losses) {
+    this.tools = tools;
+    this.commands = commands;
+    this.grace = grace;
+    this.losses = losses;
+    this.id = create();
+    this.started = tools.work().call(() -> follow(HelperContainer.start(tools, id)));
+  }
+
+  private String create() {
+    return tools
+        .engine()
+        .create(
+            commands
+                .get()
+                .withEntrypoint(
+                    HelperContainer.commandLine(
+                        "anchor", EngineSession.FILES, "" + grace.toSeconds()))
+                .withVolumes(new Volume(EngineSession.FILES)),
+            Map.of());
+  }
+
+  String id() {
+    return id;
+  }
+
+  void awaitStart() throws InterruptedException, ExecutionException {
+    started.get();
+  }
+
+  /** Returns the latest connection, which may have ended, or null before the anchor has started. */
+  @Nullable HelperContainer contact() {
+    return contact;
+  }
+
+  private synchronized boolean follow(HelperContainer connected) {
+    contact = connected;
+    hasReportedLoss = false;
+    Callbacks.thenAccept(connected.ended(), why -> reconnectAfter(Duration.ZERO));
+    return true;
+  }
+
+  private synchronized void reconnectAfter(Duration pause) {
+    if (!closed) {
+      tools.loop().schedule(pause, () -> tools.work().execute(this::reconnect));
+    }
+  }
+
+  private synchronized void reconnect() {
+    try {
+      if (!closed) {
+        follow(connect());
+      }
+    } catch (IOException | RuntimeException failure) {
+      LOG.debug("the anchor {} could not be reached", id, failure);
+      reconnectAfter(RETRY_INTERVAL);
+    }
+  }
+
+  private HelperContainer connect() throws IOException {
+    try {
+      if (EngineContainers.runs(tools.onEngine().inspect(id))) {
+        return HelperContainer.join(tools, id, "contact", EngineSession.FILES);
+      }
+      report("the container engine has restarted, or the swarm's anchor container was stopped");
+    } catch (RuntimeException failure) {
+      if (!EngineFailures.isNotFound(failure)) {
+        throw failure;
+      }
+      report("the swarm's anchor container was removed from the container engine");
+      id = create();
+    }
+    return HelperContainer.start(tools, id);
+  }
+
+  private void report(String loss) {
+    if (!hasReportedLoss) {
+      hasReportedLoss = true;
+      losses.accept(loss);
+    }
+  }
+
+  /** Waits for a start or reconnection in progress, and prevents further ones. */
+  void stopReconnecting() {
+    started.exceptionally(failed -> false).join();
+    synchronized (this) {
+      closed = true;
+    }
+  }
+
+  void disconnect() {
+    HelperContainer connected = contact;
+    if (connected != null) {
+      connected.disconnect();
+    }
+  }
+}

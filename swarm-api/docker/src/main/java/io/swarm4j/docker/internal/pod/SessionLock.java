@@ -1,0 +1,136 @@
+package io.swarm4j.docker.internal.pod;
+
+import io.swarm4j.internal.Closeables;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A locked file by which the swarms on one machine know whether the owner of an {@link
+ * EngineSession} is alive. The operating system releases the lock when the process ends, so unlike
+ * a process id, the lock cannot be mistaken for that of another process or machine.
+ *
+ * <p>The file's name identifies the JVM too. A JVM must not open its own files a second time,
+ * because closing any descriptor of a file releases the lock. The file is empty while its session
+ * is open.
+ */
+final class SessionLock {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionLock.class);
+  private static final String PREFIX = "swarm4j-session-";
+  private static final String OWN_SUFFIX =
+      "."
+          + ProcessHandle.current().pid()
+          + "-"
+          + ProcessHandle.current().info().startInstant().map(Instant::toEpochMilli).orElse(0L)
+          + ".lock";
+
+  private final String session;
+  private final @Nullable RandomAccessFile file;
+
+  /** What this machine knows of the owner of a session. */
+  enum Owner {
+    ALIVE,
+    GONE,
+    UNKNOWN
+  }
+
+  private SessionLock(String session, @Nullable RandomAccessFile file) {
+    this.session = session;
+    this.file = file;
+  }
+
+  /** Build tools give each JVM a temporary folder of its own, so {@code /tmp} is preferred. */
+  private static Path folder() {
+    Path common = Path.of("/tmp");
+    return Files.isDirectory(common) ? common : Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  /** Locks the file of a new session. If that fails, the session's owner is unknown to others. */
+  static SessionLock acquire(String session) {
+    Path path = folder().resolve(PREFIX + session + OWN_SUFFIX);
+    RandomAccessFile file = null;
+    try {
+      file = new RandomAccessFile(Files.createFile(path).toFile(), "rw");
+      if (file.getChannel().tryLock() != null) {
+        return new SessionLock(session, file);
+      }
+    } catch (IOException failure) {
+      LOG.debug("{} could not be locked", path, failure);
+    }
+    Closeables.quietly(file);
+    delete(session); // A file without a lock would declare the owner dead.
+    return new SessionLock(session, null);
+  }
+
+  static Owner ownerOf(String session) {
+    try {
+      Path path = find(session);
+      if (path == null) {
+        return Owner.UNKNOWN;
+      } else if (path.toString().endsWith(OWN_SUFFIX)) {
+        return Files.size(path) == 0 ? Owner.ALIVE : Owner.GONE;
+      }
+      try (FileChannel channel =
+          FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
+        return channel.tryLock(0, Long.MAX_VALUE, true) == null ? Owner.ALIVE : Owner.GONE;
+      }
+    } catch (IOException | OverlappingFileLockException failure) {
+      LOG.debug("the lock of session {} could not be checked", session, failure);
+      return Owner.UNKNOWN;
+    }
+  }
+
+  private static @Nullable Path find(String session) throws IOException {
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(
+            folder(),
+            file -> String.valueOf(file.getFileName()).startsWith(PREFIX + session + "."))) {
+      for (Path file : files) {
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+          return file;
+        }
+      }
+      return null;
+    } catch (DirectoryIteratorException unreadable) {
+      throw new IOException(unreadable);
+    }
+  }
+
+  /** Deletes the file of a session that has nothing left on the engine. */
+  static void delete(String session) {
+    Closeables.quietly(
+        () -> {
+          Path path = find(session);
+          if (path != null) {
+            Files.delete(path);
+          }
+        });
+  }
+
+  /**
+   * Releases the lock.
+   *
+   * @param hasLeftovers whether the file must stay, so that the next swarm removes them at once
+   */
+  void release(boolean hasLeftovers) {
+    RandomAccessFile open = file;
+    if (open != null) {
+      Closeables.quietly(() -> open.write(1));
+      Closeables.quietly(open);
+      if (!hasLeftovers) {
+        delete(session);
+      }
+    }
+  }
+}
