@@ -161,6 +161,11 @@ class ContainerKindTest {
   /** The tests that the methods below run on a compose file of their own. */
   static class Fixture {
     @SwarmTest(containers = ALWAYS, stack = "target/mistaken/compose.yml")
+    void losesAHelper() {
+      ENGINE.host().docker("kill", ENGINE.host().docker("ps", "-q", "--filter=name=helper.*db"));
+    }
+
+    @SwarmTest(containers = ALWAYS, stack = "target/mistaken/compose.yml")
     void containers() {
       throw new AssertionError("the test has run");
     }
@@ -275,6 +280,13 @@ class ContainerKindTest {
         .containsPattern("\\b42\\R");
   }
 
+  @Test
+  void aTestFailsIfAHelperIsLostMeanwhile() throws IOException {
+    String service = "{image: '${BASE}', command: httpd -f, stop_signal: SIGKILL}";
+    assertThat(failureOf("losesAHelper", service, Map.of()))
+        .contains("because the helper container of mistaken_db.1 has ended");
+  }
+
   /** Runs a container until this JVM is killed. */
   public static final class Victim {
     private Victim() {}
@@ -311,7 +323,6 @@ class ContainerKindTest {
     } finally {
       victim.destroyForcibly().waitFor();
     }
-    ENGINE.host().docker("wait", ENGINE.host().docker("ps", "-aq", "--filter=name=-anchor"));
 
     Swarm.builder().containers().start().close();
     assertThat(ENGINE.objects()).isEmpty();

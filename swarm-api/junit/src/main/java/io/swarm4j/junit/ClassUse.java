@@ -17,9 +17,9 @@ record ClassUse(SharedSwarm swarm, boolean ownsSwarm, SystemProperties propertie
    */
   static ClassUse begin(SwarmTest test, ExtensionContext context, boolean retriable) {
     SharedSwarm swarm =
-        test.shared() ? shared(test, context, retriable) : new SharedSwarm(test, context);
+        test.shared() ? shared(test, context, retriable) : SharedSwarm.start(test, context);
     try {
-      swarm.admit(context);
+      swarm.admit(context, false);
       return new ClassUse(swarm, !test.shared(), swarm.setProperties(context));
     } catch (RuntimeException clash) {
       if (!test.shared()) {
@@ -34,8 +34,12 @@ record ClassUse(SharedSwarm swarm, boolean ownsSwarm, SystemProperties propertie
         context.getRoot().getStore(ExtensionContext.Namespace.create(ClassUse.class));
     Object key = SharedSwarm.key(test, context.getRequiredTestClass());
     try {
-      return store.getOrComputeIfAbsent(
-          key, absent -> new SharedSwarm(test, context), SharedSwarm.class);
+      return store
+          .getOrComputeIfAbsent(
+              key,
+              absent -> KeptSwarms.take(key, context, () -> SharedSwarm.start(test, context)),
+              KeptSwarms.Use.class)
+          .swarm();
     } catch (RuntimeException failure) {
       if (retriable) {
         // The store has cached the failure, and throws it again when it removes the entry.

@@ -1,6 +1,8 @@
 package io.swarm4j.junit;
 
 import io.swarm4j.Faults;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +13,8 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
 /**
  * Lets the tests and lifecycle methods of one swarm take turns, and assigns each fault to the scope
- * in whose turn it began. A <em>scope</em> is a test or a class, and is named by JUnit's unique id.
+ * in whose turn it began. A <em>scope</em> is a node of JUnit's tree of contexts, and is named by
+ * its unique id.
  *
  * <p>A scope that has a fault in force keeps all unrelated scopes waiting. Other classes hold the
  * swarm only during their turns, because holding it for longer could deadlock with JUnit's resource
@@ -19,23 +22,53 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
  */
 final class FaultScopes {
   private final Supplier<List<Faults.Active>> active;
-  private final Map<Faults.Active, Owner> owners = new LinkedHashMap<>();
-  private @Nullable Owner turn;
-  private @Nullable Owner betweenTurns;
+  private final Map<Faults.Active, Turn> owners = new LinkedHashMap<>();
 
-  /**
-   * The scope of a turn or of a fault.
-   *
-   * @param forNextTest whether the scope is a class that only stands in for the next test of the
-   *     thread, because JUnit does not say for which test it calls a constructor
-   */
-  private record Owner(String scope, Thread thread, boolean forNextTest) {
-    boolean isWithin(String other) {
+  /** The current turn, followed by that of its factory if it is the turn of a dynamic test. */
+  private final Deque<Turn> turns = new ArrayDeque<>();
+
+  private @Nullable Turn betweenTurns;
+
+  /** The kinds of code that take a turn. */
+  enum Kind {
+    /** A lifecycle method of a class, or the constructor of an instance for all its tests. */
+    CLASS,
+    /** The constructor of an instance whose faults belong to the next test of the thread. */
+    CONSTRUCTOR,
+    /** A test with its lifecycle methods. The dynamic tests of a factory take turns within it. */
+    TEST,
+    /**
+     * Code whose end JUnit does not report. The turn ends when another turn begins within its
+     * scope, or when that scope ends.
+     */
+    OPEN_ENDED
+  }
+
+  /** One use of the swarm. Turns are compared by identity. */
+  static final class Turn {
+    private final String scope;
+    private final Kind kind;
+    private final Thread thread = Thread.currentThread();
+
+    private Turn(String scope, Kind kind) {
+      this.scope = scope;
+      this.kind = kind;
+    }
+
+    private boolean isWithin(String other) {
       return (scope + "/").startsWith(other + "/");
     }
 
-    boolean awaitsTestOfThisThread() {
-      return forNextTest && thread.equals(Thread.currentThread());
+    private boolean isOfThisThread() {
+      return thread.equals(Thread.currentThread());
+    }
+
+    private boolean awaitsTestOfThisThread() {
+      return kind == Kind.CONSTRUCTOR && isOfThisThread();
+    }
+
+    private boolean yieldsTo(Turn next) {
+      return (kind == Kind.TEST || kind == Kind.OPEN_ENDED) && next.isWithin(scope);
     }
   }
 
@@ -44,35 +77,41 @@ final class FaultScopes {
   }
 
   /** Waits until no other turn runs and no unrelated scope has a fault, and then begins a turn. */
-  synchronized void enter(String scope, boolean forNextTest) throws InterruptedException {
-    Owner next = new Owner(scope, Thread.currentThread(), forNextTest);
-    for (Owner other = obstacle(next); other != null; other = obstacle(next)) {
-      if (other.thread().equals(next.thread())) {
+  synchronized Turn enter(String scope, Kind kind) throws InterruptedException {
+    Turn next = new Turn(scope, kind);
+    for (Turn other = obstacle(next); other != null; other = obstacle(next)) {
+      if (other.isOfThisThread()) {
         throw new ExtensionConfigurationException(
             scope
                 + " cannot use its swarm, because JUnit runs it on the thread of "
-                + other.scope()
+                + other.scope
                 + ", which holds that swarm; annotate the latter with @Execution(SAME_THREAD)");
       }
       wait();
     }
-    turn = next;
+    turns.removeIf(turn -> turn.kind == Kind.OPEN_ENDED);
+    turns.push(next);
+    return next;
   }
 
-  private @Nullable Owner obstacle(Owner next) {
+  private @Nullable Turn obstacle(Turn next) {
     assignFaults();
-    return turn != null
-        ? turn
+    Turn current = turns.peek();
+    return current != null && !current.yieldsTo(next)
+        ? current
         : owners.values().stream()
-            .filter(owner -> !owner.isWithin(next.scope()) && !next.isWithin(owner.scope()))
+            .filter(owner -> !owner.isWithin(next.scope) && !next.isWithin(owner.scope))
             .findAny()
             .orElse(null);
   }
 
   private void assignFaults() {
+    assignFaultsTo(turns.isEmpty() ? betweenTurns : turns.peek());
+  }
+
+  private void assignFaultsTo(@Nullable Turn owner) {
     List<Faults.Active> faults = active.get();
     owners.keySet().retainAll(faults);
-    Owner owner = turn != null ? turn : betweenTurns;
     if (owner != null) {
       faults.forEach(fault -> owners.putIfAbsent(fault, owner));
     }
@@ -80,27 +119,41 @@ final class FaultScopes {
 
   /** Passes the faults that constructors have begun on this thread to the test whose turn it is. */
   synchronized void adoptFaultsOfConstructors() {
-    owners.values().removeIf(Owner::awaitsTestOfThisThread);
+    owners.values().removeIf(Turn::awaitsTestOfThisThread);
+  }
+
+  /** Assigns a scope the faults that have begun since the last turn, unless a turn runs. */
+  synchronized void claimFaultsBetweenTurns(String scope) {
+    if (turns.isEmpty()) {
+      assignFaultsTo(new Turn(scope, Kind.CLASS));
+    }
   }
 
   /** Assigns the faults that begin between two turns to a scope, until the next turn has ended. */
   synchronized void expectFaultsOf(String scope) {
-    betweenTurns = new Owner(scope, Thread.currentThread(), false);
+    betweenTurns = new Turn(scope, Kind.CLASS);
   }
 
-  synchronized boolean isTurnOf(String scope) {
-    return turn != null && turn.scope().equals(scope);
+  /** Returns the turn that a scope has begun and not ended, or null if there is none. */
+  synchronized @Nullable Turn turnOf(String scope, Kind kind) {
+    return turns.stream()
+        .filter(turn -> turn.scope.equals(scope) && turn.kind == kind)
+        .findFirst()
+        .orElse(null);
   }
 
   synchronized boolean isTurnOfThisThread() {
-    return turn != null && turn.thread().equals(Thread.currentThread());
+    return turns.stream().anyMatch(turn -> turn.isOfThisThread() && turn.kind != Kind.OPEN_ENDED);
   }
 
-  synchronized void leave() {
-    assignFaults();
-    turn = null;
-    betweenTurns = null;
-    notifyAll();
+  /** Ends a turn, unless it has ended already. */
+  synchronized void leave(Turn turn) {
+    if (turns.contains(turn)) {
+      assignFaults();
+      turns.remove(turn);
+      betweenTurns = null;
+      notifyAll();
+    }
   }
 
   /** Returns the faults of a scope and of the scopes within it. */
@@ -112,10 +165,10 @@ final class FaultScopes {
    * Returns the faults that constructors have begun on this thread for a test that has not begun.
    */
   List<Faults.Active> faultsOfConstructors() {
-    return faults(Owner::awaitsTestOfThisThread);
+    return faults(Turn::awaitsTestOfThisThread);
   }
 
-  private synchronized List<Faults.Active> faults(Predicate<Owner> selected) {
+  private synchronized List<Faults.Active> faults(Predicate<Turn> selected) {
     assignFaults();
     return owners.entrySet().stream()
         .filter(entry -> selected.test(entry.getValue()))

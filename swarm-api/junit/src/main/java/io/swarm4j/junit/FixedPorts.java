@@ -57,16 +57,8 @@ final class FixedPorts implements AutoCloseable {
    * cannot be acquired in time, the test continues without it.
    */
   void acquire(StackFile file, String test) {
-    List<Integer> ports =
-        file.stack().services().stream()
-            .flatMap(service -> service.endpoint().ports().stream())
-            .map(PortSpec::published)
-            .filter(port -> port != 0)
-            .distinct()
-            .sorted()
-            .toList();
     try {
-      for (int port : ports) {
+      for (int port : of(file)) {
         acquire(port, test);
         noteIfTaken(port);
       }
@@ -75,6 +67,17 @@ final class FixedPorts implements AutoCloseable {
     } catch (IOException | OverlappingFileLockException noLock) {
       // Lets the test run although a port could not be locked, because the port may be free anyway.
     }
+  }
+
+  /** Returns the published ports of a compose file that have a number, in ascending order. */
+  static List<Integer> of(StackFile file) {
+    return file.stack().services().stream()
+        .flatMap(service -> service.endpoint().ports().stream())
+        .map(PortSpec::published)
+        .filter(port -> port != 0)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private void noteIfTaken(int port) {

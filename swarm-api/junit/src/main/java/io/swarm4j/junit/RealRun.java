@@ -14,24 +14,24 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /** One invocation of a {@link SwarmTest} method with its own real swarm in this JVM. */
-final class RealRun extends SwarmRun<RealSwarm> implements InvocationInterceptor {
+final class RealRun extends SwarmRun<RealSwarm> {
   static final List<Class<?>> TYPES = List.of(Swarm.class, Faults.class, AdjustableTime.class);
 
   private @Nullable SystemProperties properties;
+  private @Nullable SharedSwarm ofDynamicTests;
 
   RealRun(SwarmTest test) {
     super(test);
   }
 
   @Override
-  public String getDisplayName(int invocation) {
+  String name() {
     return "in this JVM";
   }
 
@@ -62,7 +62,8 @@ final class RealRun extends SwarmRun<RealSwarm> implements InvocationInterceptor
       throws Throwable {
     T instance = invocation.proceed();
     if (test().properties().length > 0 && properties == null && OtherExtensions.HAS_SPRING) {
-      SpringBeans.loadWithoutProperties(context, test());
+      SpringBeans.loadWithoutProperties(
+          Contexts.ofInstance(context, call.getTargetClass()), test());
     }
     return instance;
   }
@@ -73,6 +74,40 @@ final class RealRun extends SwarmRun<RealSwarm> implements InvocationInterceptor
     if (OtherExtensions.HAS_SPRING) {
       SpringBeans.check(context, test(), running.properties());
     }
+    running.requireIntact(context);
+  }
+
+  @Override
+  void runDynamic(ExtensionContext dynamic, Invocation<Void> code) throws Throwable {
+    sharedBy(Contexts.withClass(dynamic)).runDynamic(dynamic, code);
+  }
+
+  private synchronized SharedSwarm sharedBy(ExtensionContext factory) throws InterruptedException {
+    if (ofDynamicTests == null) {
+      ofDynamicTests = SharedSwarm.ofFactory(swarm(factory), factory);
+    }
+    return ofDynamicTests;
+  }
+
+  @Override
+  Throwable explain(Throwable failure, ExtensionContext context, boolean abandoned) {
+    RealSwarm running = running();
+    if (running == null) {
+      return failure;
+    }
+    Throwable reported = running.withLosses(failure);
+    if (abandoned) {
+      running.attachReport(reported, context, fault -> true);
+    }
+    return reported;
+  }
+
+  @Override
+  void discard() {
+    if (properties != null) {
+      properties.restore();
+    }
+    super.discard();
   }
 
   private static Stream<Executable> aroundEachTest(Class<?> type) {
@@ -85,6 +120,11 @@ final class RealRun extends SwarmRun<RealSwarm> implements InvocationInterceptor
                     || AnnotationSupport.isAnnotated(method, AfterEach.class),
             HierarchyTraversalMode.TOP_DOWN)
             .stream());
+  }
+
+  @Override
+  void close(RealSwarm running) {
+    running.close();
   }
 
   @Override
@@ -121,7 +161,6 @@ final class RealRun extends SwarmRun<RealSwarm> implements InvocationInterceptor
       properties.restore();
     }
     finish(running, context);
-    // Ends all injected faults. This call throws if a task was able to bypass a fault.
-    running.heal(fault -> true);
+    running.endTest(context, fault -> true);
   }
 }

@@ -3,8 +3,11 @@ package io.swarm4j.junit;
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.Stack;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.internal.Losses;
 import io.swarm4j.internal.ProgramImages;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.internal.TrackedFaults;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
@@ -24,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,15 +42,17 @@ import org.opentest4j.TestAbortedException;
 final class RealSwarm implements AutoCloseable {
   private static final String REPORTS = "swarm4j.reports";
   private static final String PROXY = "${@proxy}";
-  private static final Pattern INVOCATION = Pattern.compile(":#(\\d+)]$");
+  private static final Pattern INVOCATION = Pattern.compile(":#(\\d+)]");
 
   private final Swarm swarm;
   private final @Nullable StackFile stack;
   private final @Nullable TrackedFaults faults;
+  private final Losses losses;
   private final TaskLogs logs;
   private final FixedPorts ports;
   private final Map<String, String> properties;
   private volatile Instant testStart;
+  private boolean hasFixedPorts;
 
   private RealSwarm(
       Swarm swarm, @Nullable StackFile stack, FixedPorts ports, Map<String, String> properties) {
@@ -57,6 +61,10 @@ final class RealSwarm implements AutoCloseable {
     this.swarm = swarm;
     this.stack = stack;
     this.faults = faultsOf(swarm);
+    if (faults != null) {
+      faults.checkCallersWith(Step::refuseAbandonedThread);
+    }
+    this.losses = SwarmInternals.lossesOf(swarm);
     this.logs = new TaskLogs(swarm);
     this.testStart = swarm.time().now();
   }
@@ -133,6 +141,8 @@ final class RealSwarm implements AutoCloseable {
     }
     builder.publishOnLocalhost(onLocalhost);
     setup.inJvm(builder);
+    boolean fixed =
+        !test.freePorts() && stack.map(FixedPorts::of).filter(all -> !all.isEmpty()).isPresent();
     RealSwarm started;
     try (LocalPorts local = new LocalPorts(test)) {
       stack = stack.map(local::publish);
@@ -140,6 +150,7 @@ final class RealSwarm implements AutoCloseable {
       started =
           new RealSwarm(builder.start(), stack.orElse(null), new FixedPorts(context), properties);
     }
+    started.hasFixedPorts = fixed;
     try {
       started.properties.replaceAll((name, value) -> started.withProxyPort(value));
       if (onLocalhost) {
@@ -211,7 +222,10 @@ final class RealSwarm implements AutoCloseable {
 
   private List<Object> warnings() {
     List<Object> warnings = new ArrayList<>(stack == null ? List.of() : stack.stack().warnings());
-    warnings.addAll(faults == null ? List.of() : faults.warnings());
+    warnings.addAll(
+        faults == null
+            ? losses.known().stream().map(Losses.Loss::cause).toList()
+            : faults.warnings());
     warnings.addAll(ports.warnings());
     View view = swarm.knownView();
     for (Service service : view.services()) {
@@ -232,6 +246,50 @@ final class RealSwarm implements AutoCloseable {
   /** Marks the start of a test, to which the times in its failure report are relative. */
   void testBegins() {
     testStart = swarm.time().now();
+  }
+
+  /** Checks whether the swarm occupies published ports that the compose file has chosen. */
+  boolean hasFixedPorts() {
+    return hasFixedPorts;
+  }
+
+  /** Checks whether no helper container, anchor or engine has been lost since the swarm started. */
+  boolean isIntact() {
+    return losses.verified().isEmpty();
+  }
+
+  /** Checks whether a loss has been noticed already. This method does not block. */
+  boolean hasKnownLosses() {
+    return !losses.known().isEmpty();
+  }
+
+  /**
+   * Fails a test whose swarm is not {@linkplain #isIntact intact}, unless it has failed for that.
+   */
+  void requireIntact(ExtensionContext test) {
+    if (test.getExecutionException().filter(ContainersLost.class::isInstance).isEmpty()
+        && !isIntact()) {
+      throw new ContainersLost(losses.known(), null);
+    }
+  }
+
+  /** Returns an exception that names the swarm's losses, or the given failure if there are none. */
+  Throwable withLosses(Throwable failure) {
+    return failure instanceof ContainersLost || isIntact()
+        ? failure
+        : new ContainersLost(losses.known(), failure);
+  }
+
+  /** Ends the faults of a test. Throws if the swarm is not intact, or if a fault was incomplete. */
+  void endTest(ExtensionContext test, Predicate<Faults.Active> own) {
+    try {
+      requireIntact(test);
+    } catch (ContainersLost lost) {
+      attachReport(lost, test, own);
+      Closeables.undoAfter(lost, () -> heal(own));
+      throw lost;
+    }
+    heal(own);
   }
 
   void heal(Predicate<Faults.Active> selected) {
@@ -364,12 +422,18 @@ final class RealSwarm implements AutoCloseable {
             ? "build"
             : "target";
     Path root = Path.of(context.getConfigurationParameter(REPORTS).orElse(build + "/swarm4j"));
-    String test = context.getTestMethod().map(method -> method.getName()).orElse("before-all");
-    Matcher invocation = INVOCATION.matcher(context.getUniqueId());
-    if (invocation.find() && !invocation.group(1).equals("1")) {
-      test += "-" + invocation.group(1);
+    ExtensionContext named = Contexts.withClass(context);
+    String test = named.getTestMethod().map(method -> method.getName()).orElse("before-all");
+    String indexes =
+        INVOCATION
+            .matcher(context.getUniqueId())
+            .results()
+            .map(index -> "-" + index.group(1))
+            .collect(Collectors.joining());
+    if (!indexes.equals("-1") || !named.equals(context)) {
+      test += indexes;
     }
-    return root.toAbsolutePath().resolve(context.getRequiredTestClass().getName()).resolve(test);
+    return root.toAbsolutePath().resolve(named.getRequiredTestClass().getName()).resolve(test);
   }
 
   @Override
@@ -377,6 +441,23 @@ final class RealSwarm implements AutoCloseable {
     try (ports) {
       logs.close();
       swarm.close();
+    }
+  }
+
+  /** The failure of a test whose containers have changed although it did not ask for that. */
+  private static final class ContainersLost extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+    private static final int SHOWN = 5;
+
+    ContainersLost(List<Losses.Loss> losses, @Nullable Throwable consequence) {
+      super(
+          "the test's containers may have lost their files, connections and faults, because "
+              + losses.stream()
+                  .limit(SHOWN)
+                  .map(Losses.Loss::cause)
+                  .collect(Collectors.joining("; "))
+              + ". Run the test again, and keep the engine and the connection to it up meanwhile",
+          consequence);
     }
   }
 

@@ -2,6 +2,8 @@ package io.swarm4j.junit;
 
 import io.swarm4j.Faults;
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.junit.FaultScopes.Kind;
+import io.swarm4j.junit.FaultScopes.Turn;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.AdjustableTime;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
@@ -20,11 +23,11 @@ import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The real swarm that all tests of one class share, or of all classes with an equal {@link
- * SwarmTest#shared} annotation. Tests and lifecycle methods use the swarm in the turns of {@link
- * FaultScopes}, and each turn begins when the stack has recovered. This class is thread-safe.
+ * SwarmTest#shared} annotation, or the dynamic tests of one factory. Tests and lifecycle methods
+ * use the swarm in the turns of {@link FaultScopes}, and each turn begins when the stack has
+ * recovered. This class is thread-safe.
  */
-@SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource
-final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+final class SharedSwarm implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final RealSwarm swarm;
   private final FaultScopes scopes;
@@ -40,15 +43,36 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
    */
   private final Map<List<Faults.Active>, List<String>> recoverableUnder = new HashMap<>();
 
-  SharedSwarm(SwarmTest test, ExtensionContext context) {
+  private SharedSwarm(RealSwarm swarm) {
+    this.swarm = swarm;
+    this.scopes = new FaultScopes(swarm::activeFaults);
+  }
+
+  /** Starts the swarm of a class. */
+  static SharedSwarm start(SwarmTest test, ExtensionContext context) {
     if (!RealSwarm.isWanted(test)) {
       throw new ExtensionConfigurationException(
           "@SwarmTest on the class "
               + context.getRequiredTestClass().getSimpleName()
               + " needs kind = IN_JVM; a simulated swarm belongs to one method and seed");
     }
-    this.swarm = RealSwarm.start(test, context, members(context.getRequiredTestClass()));
-    this.scopes = new FaultScopes(swarm::activeFaults);
+    return new SharedSwarm(RealSwarm.start(test, context, members(context.getRequiredTestClass())));
+  }
+
+  /** Lets the dynamic tests of a factory take turns on the swarm that the factory owns. */
+  static SharedSwarm ofFactory(RealSwarm swarm, ExtensionContext factory)
+      throws InterruptedException {
+    SharedSwarm shared = new SharedSwarm(swarm);
+    var unused = shared.scopes.enter(factory.getUniqueId(), Kind.TEST);
+    return shared;
+  }
+
+  /**
+   * Checks whether the swarm can wait for a later execution of the launcher. A swarm with fixed
+   * ports cannot, because other forks and other swarms wait for those ports.
+   */
+  boolean canBeKept() {
+    return !swarm.hasFixedPorts() && swarm.isIntact();
   }
 
   /**
@@ -86,36 +110,48 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
     return swarm.properties();
   }
 
-  /**
-   * Runs a constructor or a lifecycle method of a class in a turn of its own.
-   *
-   * @param forNextTest whether the code is a constructor whose instance serves only one test
-   */
-  <T> T inTurn(ExtensionContext type, boolean forNextTest, InvocationInterceptor.Invocation<T> code)
-      throws Throwable {
-    scopes.enter(type.getUniqueId(), forNextTest);
+  private Turn enter(ExtensionContext context, Kind kind) throws InterruptedException {
+    Step.abandonEarlier(context);
+    Contexts.path(context).stream()
+        .filter(Contexts::isInvocationOfClass)
+        .forEach(this::endWithStore);
+    return scopes.enter(context.getUniqueId(), kind);
+  }
+
+  /** Runs a constructor or a lifecycle method of a class in a turn of its own. */
+  <T extends @Nullable Object> T inTurn(
+      ExtensionContext type, Kind kind, InvocationInterceptor.Invocation<T> code) throws Throwable {
+    Turn turn = enter(type, kind);
     try {
+      Step.whenOver(() -> scopes.leave(turn));
+      Step.refuseAbandonedThread();
       recover();
+      Step.refuseAbandonedThread();
       return code.proceed();
     } catch (Throwable failure) {
       Closeables.undoAfter(failure, this::endFaultsOfConstructors);
       throw failure;
     } finally {
-      scopes.leave();
+      scopes.leave(turn);
     }
   }
 
   /**
-   * Waits until a class may use the swarm, and assigns it the faults that begin before the next
-   * turn. This serves code that JUnit does not let an extension intercept, such as other
-   * extensions.
+   * Waits until a class may use the swarm. This serves code that JUnit does not let an extension
+   * intercept, such as other extensions and the lifecycle methods of a class's invocation.
+   *
+   * @param claimsFaults whether the faults that begin before the next turn belong to the class,
+   *     even if that turn is the first one of an invocation
    */
-  void admit(ExtensionContext type) {
+  void admit(ExtensionContext type, boolean claimsFaults) {
     if (scopes.isTurnOfThisThread()) {
       return; // Another extension resolves a parameter within an intercepted call.
     }
+    // An invocation can keep its turn, because it has all the resource locks that its tests need.
+    boolean keepsTurn = Contexts.isInvocationOfClass(type);
+    Turn turn;
     try {
-      scopes.enter(type.getUniqueId(), false);
+      turn = enter(type, keepsTurn ? Kind.OPEN_ENDED : Kind.CLASS);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw new UnavailableException("the wait for the shared swarm was interrupted", stop);
@@ -123,35 +159,131 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
     try {
       recover();
     } finally {
-      scopes.leave();
+      if (!keepsTurn) {
+        scopes.leave(turn);
+      }
     }
-    scopes.expectFaultsOf(type.getUniqueId());
-    type.getStore(ExtensionContext.Namespace.create(this))
-        .getOrComputeIfAbsent(type.getUniqueId(), id -> new EndOfClass(this, type));
+    endWithStore(type);
+    if (!keepsTurn && (claimsFaults || !Contexts.hasSegment(type, "class-template"))) {
+      scopes.expectFaultsOf(type.getUniqueId());
+    }
   }
 
-  /** Ends the faults of a class when JUnit closes the store of that class. */
+  /** Makes the faults of a class or of its invocation end when JUnit closes the context's store. */
+  private void endWithStore(ExtensionContext type) {
+    type.getStore(ExtensionContext.Namespace.create(this))
+        .getOrComputeIfAbsent(
+            type.getUniqueId(),
+            id -> {
+              claimFaultsOfInvocation(type);
+              return new EndOfClass(this, type);
+            });
+  }
+
+  /**
+   * Assigns an invocation of a class the faults of its lifecycle methods. JUnit calls such a method
+   * without notice if it has no parameter of the swarm.
+   */
+  private void claimFaultsOfInvocation(ExtensionContext type) {
+    if (Contexts.isInvocationOfClass(type)) {
+      scopes.claimFaultsBetweenTurns(type.getUniqueId());
+    }
+  }
+
+  /** Waits for the recovery, because the next invocation may begin a fault without notice. */
+  private void recoverAfter(ExtensionContext invocation) {
+    try {
+      Turn turn = scopes.enter(invocation.getUniqueId(), Kind.CLASS);
+      try {
+        recover();
+      } finally {
+        scopes.leave(turn);
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource
   private record EndOfClass(SharedSwarm swarm, ExtensionContext type)
       implements AutoCloseable, ExtensionContext.Store.CloseableResource {
     @Override
     public void close() {
-      swarm.endFaultsOf(type);
+      Turn open = swarm.scopes.turnOf(type.getUniqueId(), Kind.OPEN_ENDED);
+      try {
+        swarm.claimFaultsOfInvocation(type);
+        swarm.endFaultsOf(type);
+      } finally {
+        if (open != null) {
+          swarm.scopes.leave(open);
+        }
+      }
+      if (Contexts.isInvocationOfClass(type)) {
+        swarm.recoverAfter(type);
+      }
     }
   }
 
   void beforeEach(ExtensionContext test) throws InterruptedException {
-    scopes.enter(test.getUniqueId(), false);
+    var unused = enter(test, Kind.TEST);
     scopes.adoptFaultsOfConstructors();
+    prepare(test, used);
+    used = true;
+    testHasRun = true;
+  }
+
+  /**
+   * Waits until a test can begin.
+   *
+   * @param mustRecover whether the test fails if the stack does not converge without faults
+   */
+  private void prepare(ExtensionContext test, boolean mustRecover) {
     swarm.testBegins();
-    if (used && swarm.activeFaults().isEmpty()) {
+    swarm.requireIntact(test);
+    if (mustRecover && swarm.activeFaults().isEmpty()) {
       swarm.awaitRecovery();
       testHasRun = false;
       handledFaultEvents = swarm.faultEvents();
     }
     recover();
     swarm.testBegins();
-    used = true;
-    testHasRun = true;
+  }
+
+  /**
+   * Runs a dynamic test in a turn within that of its factory. The test waits for the recovery from
+   * faults only, because dynamic tests are often steps that continue each other's changes.
+   */
+  void runDynamic(ExtensionContext test, InvocationInterceptor.Invocation<Void> code)
+      throws Throwable {
+    Turn turn = enter(test, Kind.TEST);
+    try {
+      try {
+        testHasRun = false;
+        prepare(test, swarm.faultEvents() != handledFaultEvents);
+        code.proceed();
+      } catch (Throwable failure) {
+        Throwable reported = explain(failure, test, true);
+        Closeables.undoAfter(reported, () -> endFaultsOf(test));
+        throw reported;
+      }
+      swarm.endTest(test, scopes.faultsOf(test.getUniqueId())::contains);
+    } finally {
+      testHasRun = true;
+      scopes.leave(turn);
+    }
+  }
+
+  /**
+   * Returns the exception that JUnit is to report for a failure.
+   *
+   * @param endsFaults whether to attach the report and end the faults of the context at once
+   */
+  Throwable explain(Throwable failure, ExtensionContext context, boolean endsFaults) {
+    Throwable reported = swarm.withLosses(failure);
+    if (endsFaults) {
+      attachReport(reported, context);
+    }
+    return reported;
   }
 
   /**
@@ -162,7 +294,9 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
     List<Faults.Active> faults = swarm.activeFaults();
     boolean hadFaults = swarm.faultEvents() != handledFaultEvents;
     try {
-      if (faults.isEmpty() && (hadFaults || testHasRun)) {
+      if (swarm.hasKnownLosses()) {
+        return; // The stack may never recover, and its tests fail anyway.
+      } else if (faults.isEmpty() && (hadFaults || testHasRun)) {
         swarm.awaitRecovery();
       } else if (hadFaults) {
         swarm.awaitRecovery(recoverableUnder.getOrDefault(faults, List.of()));
@@ -172,6 +306,9 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
         recoverableUnder.put(faults, swarm.completeServices());
       }
     } catch (SwarmException broken) {
+      if (Thread.currentThread().isInterrupted()) {
+        return; // The next turn waits instead.
+      }
       StackFile.print(List.of("the stack has not recovered: " + broken.getMessage()));
     }
     handledFaultEvents = swarm.faultEvents();
@@ -179,22 +316,23 @@ final class SharedSwarm implements AutoCloseable, ExtensionContext.Store.Closeab
   }
 
   void explainFailure(ExtensionContext context) {
-    context
-        .getExecutionException()
-        .ifPresent(
-            failure ->
-                swarm.attachReport(
-                    failure, context, scopes.faultsOf(context.getUniqueId())::contains));
+    context.getExecutionException().ifPresent(failure -> attachReport(failure, context));
+  }
+
+  private void attachReport(Throwable failure, ExtensionContext context) {
+    swarm.attachReport(failure, context, scopes.faultsOf(context.getUniqueId())::contains);
+    scopes.faultsEnded();
   }
 
   /** Reports a failure of the test, ends the faults that the test has begun, and ends its turn. */
   void afterEach(ExtensionContext test) {
-    if (scopes.isTurnOf(test.getUniqueId())) {
+    Turn turn = scopes.turnOf(test.getUniqueId(), Kind.TEST);
+    if (turn != null) {
       try {
         explainFailure(test);
-        swarm.heal(scopes.faultsOf(test.getUniqueId())::contains);
+        swarm.endTest(test, scopes.faultsOf(test.getUniqueId())::contains);
       } finally {
-        scopes.leave();
+        scopes.leave(turn);
       }
     }
   }

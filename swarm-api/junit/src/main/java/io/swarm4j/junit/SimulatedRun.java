@@ -29,7 +29,7 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
   }
 
   @Override
-  public String getDisplayName(int invocation) {
+  String name() {
     return "seed " + seed;
   }
 
@@ -53,6 +53,11 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
       }
       throw failure;
     }
+  }
+
+  @Override
+  void close(SimulatedSwarm running) {
+    running.close();
   }
 
   @Override
@@ -95,6 +100,20 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
         Map.of(
             "swarm4j.seed", Long.toString(seed),
             "swarm4j.timeline", String.join("\n", running.trace().newest())));
+  }
+
+  /** Runs the dynamic tests one at a time, because a simulated swarm has only one thread. */
+  @Override
+  synchronized void runDynamic(ExtensionContext dynamic, Invocation<Void> code) throws Throwable {
+    ExtensionContext factory = Contexts.withClass(dynamic);
+    SimulatedSwarm running = swarm(factory);
+    try {
+      code.proceed();
+      running.check();
+    } catch (Throwable failure) {
+      failure.addSuppressed(new Timeline(running, factory));
+      throw failure;
+    }
   }
 
   /**

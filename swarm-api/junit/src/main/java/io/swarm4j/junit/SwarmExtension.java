@@ -1,10 +1,11 @@
 package io.swarm4j.junit;
 
+import io.swarm4j.junit.FaultScopes.Kind;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.Optional;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -12,26 +13,28 @@ import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExecutionCondition;
-import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.LifecycleMethodExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.jupiter.api.extension.TestInstancePreDestroyCallback;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
-import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The JUnit extension behind {@link SwarmTest}, which registers it automatically. For an annotated
  * method, the extension creates one invocation for each seed, or a single invocation for a real
- * swarm. For an annotated class, it manages the swarm that the tests of the class share.
+ * swarm. If another annotation makes JUnit call the method, each of those calls gets a swarm
+ * instead. For an annotated class, it manages the swarm that the tests of the class share.
  */
 public final class SwarmExtension
     implements TestTemplateInvocationContextProvider,
@@ -42,34 +45,23 @@ public final class SwarmExtension
         BeforeAllCallback,
         BeforeEachCallback,
         ParameterResolver,
+        TestExecutionExceptionHandler,
+        LifecycleMethodExecutionExceptionHandler,
         AfterTestExecutionCallback,
         AfterEachCallback,
         AfterAllCallback {
-  private static final String SEED = "swarm4j.seed";
   private static final String PARALLEL = "junit.jupiter.execution.parallel.enabled";
   private static final Namespace NAMESPACE = Namespace.create(SwarmExtension.class);
 
   @Override
   public boolean supportsTestTemplate(ExtensionContext context) {
-    return AnnotationSupport.isAnnotated(context.getElement(), SwarmTest.class);
+    return Contexts.annotation(context).isPresent() && !MethodRuns.hasOtherProvider(context);
   }
 
   @Override
   public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(
       ExtensionContext context) {
-    SwarmTest test = annotation(context).orElseThrow();
-    if (test.shared()) {
-      throw new ExtensionConfigurationException(
-          "@SwarmTest(shared = true) is on a method; put it on the class, and use @Test here");
-    } else if (!RealSwarm.isWanted(test) && (test.freePorts() || test.properties().length > 0)) {
-      throw new ExtensionConfigurationException(
-          "a simulated swarm opens no ports; set kind = IN_JVM, or remove freePorts and properties");
-    }
-    if (RealSwarm.isWanted(test)) {
-      return Stream.of(new RealRun(test));
-    }
-    long first = seeds(context, test).findFirst().orElseThrow();
-    return seeds(context, test).mapToObj(seed -> new SimulatedRun(test, seed, seed == first));
+    return MethodRuns.invocations(context);
   }
 
   /**
@@ -85,19 +77,12 @@ public final class SwarmExtension
   @Override
   public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
     if (context.getTestMethod().isEmpty()) {
-      annotation(context).ifPresent(test -> startFirst(test, context));
-    } else if (annotation(context).isPresent() && isPlainTest(context)) {
+      Contexts.annotation(context).ifPresent(test -> startFirst(test, context));
+    } else if (Contexts.annotation(context).isPresent() && Contexts.hasSegment(context, "method")) {
       return ConditionEvaluationResult.disabled(
           "the method runs as a @SwarmTest; remove its annotation @Test");
     }
     return ConditionEvaluationResult.enabled("@SwarmTest skips no tests");
-  }
-
-  private static boolean isPlainTest(ExtensionContext context) {
-    return context
-        .getParent()
-        .filter(parent -> context.getUniqueId().startsWith(parent.getUniqueId() + "/[method:"))
-        .isPresent();
   }
 
   private static void startFirst(SwarmTest test, ExtensionContext context) {
@@ -128,6 +113,17 @@ public final class SwarmExtension
   }
 
   /**
+   * Asks for the context of the test while its instance is created, so that a constructor can get
+   * the swarm of that test.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
+    return ExtensionContextScope.TEST_METHOD;
+  }
+
+  /**
    * Starts the swarm of a class early if the application needs it while the test instance is
    * created. With {@code @TestInstance(PER_CLASS)}, that happens before {@link #beforeAll}.
    *
@@ -136,18 +132,30 @@ public final class SwarmExtension
   @Override
   public void preConstructTestInstance(
       TestInstanceFactoryContext factory, ExtensionContext context) {
-    SwarmTest test = owner(context).flatMap(SwarmExtension::annotation).orElse(null);
+    ExtensionContext type = Contexts.ofInstance(context, factory.getTestClass());
+    SwarmTest test = Contexts.owningClass(type).flatMap(Contexts::annotation).orElse(null);
     if (test != null
         && (test.shared()
             || test.properties().length > 0
             || OtherExtensions.of(factory.getTestClass()).includeSpring())) {
-      var unused = shared(context);
+      shared(type).ifPresent(swarm -> discardOutdatedBeans(type, swarm));
+    }
+  }
+
+  private static void discardOutdatedBeans(ExtensionContext type, SharedSwarm swarm) {
+    if (OtherExtensions.HAS_SPRING && !swarm.properties().isEmpty()) {
+      SpringContexts.discardOutdated(type.getRequiredTestClass(), swarm.properties());
     }
   }
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    shared(context).ifPresent(swarm -> swarm.admit(context));
+    shared(context)
+        .ifPresent(
+            swarm -> {
+              discardOutdatedBeans(context, swarm);
+              swarm.admit(context, false);
+            });
   }
 
   /**
@@ -162,7 +170,7 @@ public final class SwarmExtension
       ReflectiveInvocationContext<Method> call,
       ExtensionContext context)
       throws Throwable {
-    inTurn(context, false, invocation);
+    Step.run(context, () -> inTurn(context, Kind.CLASS, invocation));
   }
 
   /**
@@ -177,7 +185,100 @@ public final class SwarmExtension
       ReflectiveInvocationContext<Method> call,
       ExtensionContext context)
       throws Throwable {
-    inTurn(context, false, invocation);
+    Step.run(context, () -> inTurn(context, Kind.CLASS, invocation));
+  }
+
+  /**
+   * Runs a {@code BeforeEach} method, and refuses the faults of its thread once JUnit has abandoned
+   * it.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public void interceptBeforeEachMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> call,
+      ExtensionContext context)
+      throws Throwable {
+    Step.run(context, invocation);
+  }
+
+  /**
+   * Runs an {@code AfterEach} method, and refuses the faults of its thread once JUnit has abandoned
+   * it.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public void interceptAfterEachMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> call,
+      ExtensionContext context)
+      throws Throwable {
+    Step.run(context, invocation);
+  }
+
+  /**
+   * Runs a test, and refuses the faults of its thread once JUnit has abandoned it.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public void interceptTestMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> call,
+      ExtensionContext context)
+      throws Throwable {
+    Step.run(context, invocation);
+  }
+
+  /**
+   * Runs an invocation of a test template, and refuses the faults of its thread once JUnit has
+   * abandoned it.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public void interceptTestTemplateMethod(
+      Invocation<Void> invocation,
+      ReflectiveInvocationContext<Method> call,
+      ExtensionContext context)
+      throws Throwable {
+    Step.run(context, invocation);
+  }
+
+  /**
+   * Runs a test factory, and refuses the faults of its thread once JUnit has abandoned it.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public <T> T interceptTestFactoryMethod(
+      Invocation<T> invocation, ReflectiveInvocationContext<Method> call, ExtensionContext context)
+      throws Throwable {
+    return Step.run(context, invocation);
+  }
+
+  /**
+   * Runs a dynamic test when the stack has recovered from faults, and then ends the faults that the
+   * test has begun.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public void interceptDynamicTest(
+      Invocation<Void> invocation, DynamicTestInvocationContext call, ExtensionContext context)
+      throws Throwable {
+    Invocation<Void> step = () -> Step.run(context, invocation);
+    Optional<SwarmRun<?>> run = MethodRuns.find(context);
+    Optional<SharedSwarm> swarm = started(context);
+    if (run.isPresent()) {
+      run.get().runDynamic(context, step);
+    } else if (swarm.isPresent()) {
+      swarm.get().runDynamic(context, step);
+    } else {
+      invocation.proceed();
+    }
   }
 
   /**
@@ -191,27 +292,34 @@ public final class SwarmExtension
       ReflectiveInvocationContext<Constructor<T>> call,
       ExtensionContext context)
       throws Throwable {
+    ExtensionContext type = Contexts.ofInstance(context, call.getTargetClass());
     boolean perClass =
-        context.getTestInstanceLifecycle().equals(Optional.of(TestInstance.Lifecycle.PER_CLASS));
-    boolean parallel = context.getConfigurationParameter(PARALLEL, Boolean::valueOf).orElse(false);
-    return inTurn(
-        context,
-        !perClass,
-        () -> {
-          T instance = invocation.proceed();
-          if (parallel && OtherExtensions.HAS_SPRING && started(context).isPresent()) {
-            // Spring would start the application after this turn, during the faults of other
-            // classes.
-            SpringBeans.load(context);
-          }
-          return instance;
-        });
+        type.getTestInstanceLifecycle().equals(Optional.of(TestInstance.Lifecycle.PER_CLASS));
+    boolean parallel = type.getConfigurationParameter(PARALLEL, Boolean::valueOf).orElse(false);
+    Optional<SwarmRun<?>> run = MethodRuns.beginForeign(context);
+    Invocation<T> inTurn =
+        () ->
+            inTurn(
+                type,
+                perClass ? Kind.CLASS : Kind.CONSTRUCTOR,
+                () -> {
+                  T instance = invocation.proceed();
+                  if (parallel && OtherExtensions.HAS_SPRING && started(type).isPresent()) {
+                    // Spring would start the application after this turn, during the faults of
+                    // other classes.
+                    SpringBeans.load(type);
+                  }
+                  return instance;
+                });
+    return run.isPresent()
+        ? run.get().interceptTestClassConstructor(inTurn, call, context)
+        : inTurn.proceed();
   }
 
-  private static <T> T inTurn(ExtensionContext context, boolean forNextTest, Invocation<T> code)
-      throws Throwable {
-    Optional<SharedSwarm> swarm = started(context);
-    return swarm.isPresent() ? swarm.get().inTurn(context, forNextTest, code) : code.proceed();
+  private static <T extends @Nullable Object> T inTurn(
+      ExtensionContext type, Kind kind, Invocation<T> code) throws Throwable {
+    Optional<SharedSwarm> swarm = started(type);
+    return swarm.isPresent() ? swarm.get().inTurn(type, kind, code) : code.proceed();
   }
 
   /**
@@ -227,10 +335,10 @@ public final class SwarmExtension
         .ifPresent(SharedSwarm::endFaultsOfConstructors);
   }
 
-  /** Returns the swarm of the nearest annotated class, unless that swarm has not started. */
+  /** Returns the swarm of the class that owns a context, unless that swarm has not started. */
   private static Optional<SharedSwarm> started(ExtensionContext context) {
     try {
-      return owner(context)
+      return Contexts.owningClass(context)
           .map(owner -> owner.getStore(NAMESPACE).get(owner.getUniqueId(), ClassUse.class))
           .map(ClassUse::swarm);
     } catch (RuntimeException alreadyReported) {
@@ -239,42 +347,33 @@ public final class SwarmExtension
   }
 
   /**
-   * Returns the shared swarm of the nearest annotated class, and starts that swarm on first use.
-   * Returns empty for a method that has its own swarm.
+   * Returns the swarm of the class that owns a context, and starts that swarm on first use. Returns
+   * empty for a method that has its own swarm.
    */
   private static Optional<SharedSwarm> shared(ExtensionContext context) {
-    return owner(context)
+    return Contexts.owningClass(context)
         .map(
             owner ->
                 owner
                     .getStore(NAMESPACE)
                     .getOrComputeIfAbsent(
                         owner.getUniqueId(),
-                        id -> ClassUse.begin(annotation(owner).orElseThrow(), owner, false),
+                        id ->
+                            ClassUse.begin(Contexts.annotation(owner).orElseThrow(), owner, false),
                         ClassUse.class)
                     .swarm());
   }
 
-  private static Optional<ExtensionContext> owner(ExtensionContext context) {
-    if (annotation(context).isEmpty()) {
-      return context.getParent().flatMap(SwarmExtension::owner);
-    }
-    return context.getTestMethod().isPresent() ? Optional.empty() : Optional.of(context);
-  }
-
-  private static Optional<SwarmTest> annotation(ExtensionContext context) {
-    return AnnotationSupport.findAnnotation(context.getElement(), SwarmTest.class);
-  }
-
   @Override
   public void beforeEach(ExtensionContext context) throws InterruptedException {
+    MethodRuns.beginForeign(context).ifPresent(run -> run.beforeEach(context));
     Optional<SharedSwarm> shared = shared(context);
     if (shared.isPresent()) {
       shared.get().beforeEach(context);
       if (OtherExtensions.HAS_SPRING) {
         SpringBeans.check(
             context,
-            owner(context).flatMap(SwarmExtension::annotation).orElseThrow(),
+            Contexts.owningClass(context).flatMap(Contexts::annotation).orElseThrow(),
             shared.get().properties());
       }
     }
@@ -282,30 +381,123 @@ public final class SwarmExtension
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return RealRun.TYPES.contains(parameter.getParameter().getType()) && owner(context).isPresent();
+    if (MethodRuns.invocationOf(context).isPresent()) {
+      return MethodRuns.beginForeign(context)
+          .filter(run -> run.supportsParameter(parameter, context))
+          .isPresent();
+    }
+    return RealRun.TYPES.contains(parameter.getParameter().getType())
+        && Contexts.owningClass(userOf(parameter, context)).isPresent();
+  }
+
+  private static ExtensionContext userOf(ParameterContext parameter, ExtensionContext context) {
+    return parameter.getDeclaringExecutable() instanceof Constructor<?> constructor
+        ? Contexts.ofInstance(context, constructor.getDeclaringClass())
+        : context;
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    SharedSwarm swarm = shared(context).orElseThrow();
-    if (context.getTestMethod().isEmpty()) {
-      swarm.admit(context);
+    Optional<SwarmRun<?>> run = MethodRuns.foreign(context);
+    if (run.isPresent()) {
+      return run.get().resolveParameter(parameter, context);
+    }
+    ExtensionContext user = userOf(parameter, context);
+    SharedSwarm swarm = shared(user).orElseThrow();
+    if (user.getTestMethod().isEmpty()) {
+      swarm.admit(user, true);
     }
     return swarm.parameter(parameter.getParameter().getType());
   }
 
+  /**
+   * Rethrows the failure of a test, or names the loss of a container that has preceded it.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public void handleTestExecutionException(ExtensionContext context, Throwable failure)
+      throws Throwable {
+    throw explain(failure, context);
+  }
+
+  /**
+   * Rethrows the failure of a {@code BeforeAll} method, or names the loss of a container that has
+   * preceded it.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public void handleBeforeAllMethodExecutionException(ExtensionContext context, Throwable failure)
+      throws Throwable {
+    throw explain(failure, context);
+  }
+
+  /**
+   * Rethrows the failure of a {@code BeforeEach} method, or names the loss of a container that has
+   * preceded it.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public void handleBeforeEachMethodExecutionException(ExtensionContext context, Throwable failure)
+      throws Throwable {
+    throw explain(failure, context);
+  }
+
+  /**
+   * Rethrows the failure of an {@code AfterEach} method, or names the loss of a container that has
+   * preceded it.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public void handleAfterEachMethodExecutionException(ExtensionContext context, Throwable failure)
+      throws Throwable {
+    throw explain(failure, context);
+  }
+
+  /**
+   * Rethrows the failure of an {@code AfterAll} method, or names the loss of a container that has
+   * preceded it.
+   *
+   * @since 0.9.0
+   */
+  @Override
+  public void handleAfterAllMethodExecutionException(ExtensionContext context, Throwable failure)
+      throws Throwable {
+    throw explain(failure, context);
+  }
+
+  /**
+   * Returns the exception to report for a failure. If JUnit has abandoned the failed method, its
+   * faults end at once, because the methods that clean up could otherwise wait for its thread.
+   */
+  private static Throwable explain(Throwable failure, ExtensionContext context) {
+    boolean abandoned = Step.abandonEarlier(context);
+    return MethodRuns.find(context)
+        .map(run -> run.explain(failure, context, abandoned))
+        .or(() -> started(context).map(swarm -> swarm.explain(failure, context, abandoned)))
+        .orElse(failure);
+  }
+
   @Override
   public void afterTestExecution(ExtensionContext context) {
+    Step.abandonEarlier(context);
+    MethodRuns.foreign(context).ifPresent(run -> run.afterTestExecution(context));
     shared(context).ifPresent(swarm -> swarm.explainFailure(context));
   }
 
   @Override
   public void afterEach(ExtensionContext context) {
+    Step.abandonEarlier(context);
+    MethodRuns.foreign(context).ifPresent(run -> run.afterEach(context));
     shared(context).ifPresent(swarm -> swarm.afterEach(context));
   }
 
   @Override
   public void afterAll(ExtensionContext context) {
+    Step.abandonEarlier(context);
     ClassUse own;
     try {
       own = context.getStore(NAMESPACE).remove(context.getUniqueId(), ClassUse.class);
@@ -320,23 +512,5 @@ public final class SwarmExtension
         own.swarm().endFaultsOf(context);
       }
     }
-  }
-
-  private static LongStream seeds(ExtensionContext context, SwarmTest test) {
-    String only =
-        context.getConfigurationParameter(SEED).orElseGet(() -> System.getProperty(SEED, ""));
-    if (!only.isBlank()) {
-      try {
-        return LongStream.of(Long.parseLong(only.strip()));
-      } catch (NumberFormatException invalid) {
-        throw new ExtensionConfigurationException(
-            SEED + " is '" + only + "', which is not a number", invalid);
-      }
-    }
-    if (test.seeds() < 1) {
-      throw new ExtensionConfigurationException(
-          "@SwarmTest(seeds = " + test.seeds() + ") is invalid; set seeds to 1 or more");
-    }
-    return LongStream.range(test.firstSeed(), test.firstSeed() + test.seeds());
   }
 }

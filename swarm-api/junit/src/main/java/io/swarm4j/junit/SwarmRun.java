@@ -1,32 +1,31 @@
 package io.swarm4j.junit;
 
-import java.util.ArrayList;
+import io.swarm4j.internal.Closeables;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
-import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
-import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * One invocation of a {@link SwarmTest} method with its own swarm. The swarm is started when the
  * first parameter needs it, or at the latest before the test.
  */
-abstract class SwarmRun<T extends AutoCloseable>
-    implements TestTemplateInvocationContext,
+abstract class SwarmRun<T>
+    implements InvocationInterceptor,
         ParameterResolver,
         BeforeEachCallback,
         AfterTestExecutionCallback,
         org.junit.jupiter.api.extension.AfterEachCallback {
   private final SwarmTest test;
-  private @Nullable T swarm;
+  private volatile @Nullable T swarm;
 
   SwarmRun(SwarmTest test) {
     this.test = test;
@@ -45,7 +44,12 @@ abstract class SwarmRun<T extends AutoCloseable>
     }
   }
 
+  /** Returns the name under which JUnit shows the invocation. */
+  abstract String name();
+
   abstract T start(ExtensionContext context);
+
+  abstract void close(T running);
 
   /** Returns a supplier of the value for each type of test parameter that this run can provide. */
   abstract Map<Class<?>, Supplier<Object>> parameters(T running);
@@ -58,14 +62,40 @@ abstract class SwarmRun<T extends AutoCloseable>
   abstract List<Class<?>> types();
 
   /** Called directly after the test method, while the swarm is still running. */
-  void finish(T running, ExtensionContext context) throws Exception {}
+  void finish(T running, ExtensionContext context) {}
 
   /** Called after the test's {@code AfterEach} methods, immediately before the swarm is closed. */
   void beforeClose(T running, ExtensionContext context) {}
 
+  /** Runs one of the dynamic tests that the method has created. */
+  abstract void runDynamic(ExtensionContext dynamic, Invocation<Void> code) throws Throwable;
+
+  /**
+   * Returns the exception that JUnit is to report for a failure of the test or a lifecycle method.
+   *
+   * @param abandoned whether the method still runs, because JUnit has abandoned its thread
+   */
+  Throwable explain(Throwable failure, ExtensionContext context, boolean abandoned) {
+    return failure;
+  }
+
+  /** Returns the swarm, or null if it has not started or has been closed. */
+  final @Nullable T running() {
+    return swarm;
+  }
+
+  /** Closes a swarm that a constructor has started for a test which then did not begin. */
+  void discard() {
+    T running = swarm;
+    swarm = null;
+    if (running != null) {
+      close(running);
+    }
+  }
+
   @Override
-  public List<Extension> getAdditionalExtensions() {
-    return new ArrayList<>(List.of(this));
+  public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
+    return ExtensionContextScope.TEST_METHOD;
   }
 
   @Override
@@ -102,7 +132,7 @@ abstract class SwarmRun<T extends AutoCloseable>
   }
 
   @Override
-  public void afterTestExecution(ExtensionContext context) throws Exception {
+  public void afterTestExecution(ExtensionContext context) {
     T running = swarm;
     if (running != null) {
       finish(running, context);
@@ -110,13 +140,11 @@ abstract class SwarmRun<T extends AutoCloseable>
   }
 
   @Override
-  public void afterEach(ExtensionContext context) throws Exception {
+  public void afterEach(ExtensionContext context) {
     T running = swarm;
     swarm = null;
     if (running != null) {
-      try (running) {
-        beforeClose(running, context);
-      }
+      Closeables.runAll(() -> beforeClose(running, context), () -> close(running));
     }
   }
 }

@@ -44,13 +44,17 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>With {@link #containers} the swarm is real too, and runs the services of the {@link #stack} as
  * containers.
  *
+ * <p>Beside an annotation such as {@code RepeatedTest} or {@code ParameterizedTest}, each
+ * invocation of the method gets its own swarm. The dynamic tests of a {@code TestFactory} share the
+ * swarm of their factory. {@link #seeds} must be 1 in these cases.
+ *
  * <p>Tests can run in parallel, because their swarms share nothing.
  *
  * <p>On a class, this annotation requires a real swarm and starts one swarm for all tests of the
- * class. These tests are plain {@code @Test} methods and run one after another. After each test its
- * faults are ended, and the next test begins when the stack has converged again. A fault that
- * begins in a {@code BeforeAll} method lasts until the class ends. Any other changes that a test
- * makes remain.
+ * class. These tests, including those of all invocations of a parameterized class, run one after
+ * another. After each test its faults are ended, and the next test begins when the stack has
+ * converged again. A fault that begins in a {@code BeforeAll} method lasts until the class ends.
+ * Any other changes that a test makes remain.
  *
  * <p>See {@code docs/testing.md}, {@code docs/faults.md} and {@code docs/simulation.md} in the
  * manual.

@@ -12,12 +12,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -222,8 +225,82 @@ class FaultScopesTest {
     }
   }
 
+  @ParameterizedClass
+  @ValueSource(strings = {"a", "b"})
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  static final class ThroughAField extends Shared {
+    private final Swarm swarm;
+    @Parameter String service;
+
+    ThroughAField(Swarm swarm) {
+      this.swarm = swarm;
+    }
+
+    @BeforeParameterizedClassInvocation
+    void begin(String name) {
+      swarm.faults().outage(name);
+    }
+
+    @RepeatedTest(2)
+    void runs() {
+      assertDown(swarm, service);
+    }
+
+    @AfterParameterizedClassInvocation
+    void end() {
+      swarm.faults().outage("c");
+    }
+  }
+
   @Test
   void theFaultOfAParameterizedClassLastsForOneInvocation() {
-    assertThat(FrameworksTest.run(false, InEachInvocation.class)).isEmpty();
+    assertThat(FrameworksTest.run(false, InEachInvocation.class, ThroughAField.class)).isEmpty();
+  }
+
+  static final class InDynamicTests extends Shared {
+    @TestFactory
+    Stream<DynamicTest> scenarios(Swarm swarm) {
+      return Stream.of("a", "b", "c")
+          .map(
+              service ->
+                  DynamicTest.dynamicTest(
+                      service,
+                      () -> {
+                        assertDown(swarm);
+                        swarm.faults().outage(service);
+                        assertThat(service).isNotEqualTo("b");
+                      }));
+    }
+  }
+
+  @Test
+  void aDynamicTestWaitsForTheRecoveryAndGetsItsOwnReport() {
+    assertThat(FrameworksTest.run(false, InDynamicTests.class))
+        .singleElement()
+        .satisfies(
+            failure ->
+                assertThat(failure.getSuppressed()[0])
+                    .hasMessageContaining("begins: outage of scopes_b")
+                    .hasMessageEndingWith("scenarios-2"));
+  }
+
+  @Test
+  void aFaultBeginsAndEndsWholeOnAnInterruptedThread() {
+    assertThat(FrameworksTest.run(false, Interrupted.class)).isEmpty();
+  }
+
+  static final class Interrupted extends Shared {
+    @RepeatedTest(2)
+    void runs(Swarm swarm) {
+      assertDown(swarm);
+      Thread.currentThread().interrupt();
+
+      swarm.faults().outage("a").close();
+      swarm.faults().outage("b");
+
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(((TrackedFaults) swarm.faults()).active()).hasSize(1);
+      assertThat(swarm.services().health("scopes_b").isComplete()).isFalse();
+    }
   }
 }

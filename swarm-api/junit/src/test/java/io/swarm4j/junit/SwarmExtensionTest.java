@@ -3,6 +3,7 @@ package io.swarm4j.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.swarm4j.Faults;
 import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Node.NodeState;
@@ -13,7 +14,9 @@ import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -90,6 +93,46 @@ class SwarmExtensionTest {
     assertThat(run(builder -> builder.selectors(selectClass(AnnotatedTwice.class))))
         .singleElement()
         .satisfies(failure -> assertThat(failure).hasMessage("the swarm has 3 nodes"));
+  }
+
+  static final class Repeated {
+    private final Swarm ofConstructor;
+
+    Repeated(Swarm swarm) {
+      ofConstructor = swarm;
+    }
+
+    @RepeatedTest(2)
+    @SwarmTest
+    void simulated(SimulatedSwarm sim) {
+      assertThat(sim.swarm()).isSameAs(ofConstructor);
+    }
+
+    @RepeatedTest(1)
+    @SwarmTest(kind = SwarmTest.Kind.IN_JVM, workers = 0)
+    void real(Faults faults) {
+      assertThat(faults).isSameAs(ofConstructor.faults());
+    }
+  }
+
+  @Test
+  void theConstructorOfARepeatedTestGetsTheSwarmOfThatRepetition() {
+    assertThat(run(builder -> builder.selectors(selectClass(Repeated.class)))).isEmpty();
+  }
+
+  static final class RepeatedWithSeeds {
+    @RepeatedTest(1)
+    @SwarmTest(seeds = 2)
+    void runs() {}
+  }
+
+  @Test
+  void seedsBesideARepetitionFailBeforeTheBody() {
+    assertThat(run(builder -> builder.selectors(selectClass(RepeatedWithSeeds.class))))
+        .singleElement()
+        .isInstanceOf(ExtensionConfigurationException.class)
+        .asString()
+        .contains("remove seeds");
   }
 
   static class AnnotatedTwice {
