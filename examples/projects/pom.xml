@@ -21,6 +21,7 @@
     <module>platform</module>
     <module>payments</module>
     <module>accounts</module>
+    <module>clients</module>
     <module>failover</module>
     <module>../tools/fixtures/everything</module>
     <module>../tools/fixtures/modular</module>
