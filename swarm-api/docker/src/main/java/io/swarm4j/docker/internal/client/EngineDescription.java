@@ -22,6 +22,9 @@ import java.util.TreeSet;
  * refreshed whenever the engine becomes reachable. This class is thread-safe.
  */
 public final class EngineDescription {
+  private static final Map<String, String> PLUGIN_TYPES =
+      Map.of("docker.volumedriver", "Volume", "docker.logdriver", "Log");
+
   private final EngineConnection engine;
   private volatile NodeDescription latest;
   private volatile long process;
@@ -148,23 +151,24 @@ public final class EngineDescription {
       plugins.add(new Plugin("Network", "host"));
       plugins.add(new Plugin("Network", "overlay"));
     } else {
-      managedVolumePlugins().stream()
-          .filter(plugin -> !plugins.contains(plugin))
-          .forEach(plugins::add);
+      managedPlugins().stream().filter(plugin -> !plugins.contains(plugin)).forEach(plugins::add);
     }
     return plugins;
   }
 
-  /** Returns the enabled volume plugins of {@code docker plugin ls}, which {@code /info} omits. */
-  private List<Plugin> managedVolumePlugins() {
+  /**
+   * Returns the enabled volume and log plugins of {@code docker plugin ls}, which {@code /info}
+   * omits.
+   */
+  private List<Plugin> managedPlugins() {
     List<Plugin> plugins = new ArrayList<>();
     EngineConnection.Answer answer = engine.get("/plugins", Map.of());
     if (answer.status() == 200) {
       for (JsonNode plugin : answer.json()) {
         for (JsonNode type : plugin.at("/Config/Interface/Types")) {
-          if (plugin.path("Enabled").asBoolean()
-              && type.asText().startsWith("docker.volumedriver/")) {
-            plugins.add(new Plugin("Volume", plugin.path("Name").asText()));
+          String kind = PLUGIN_TYPES.get(type.asText().replaceFirst("/.*", ""));
+          if (plugin.path("Enabled").asBoolean() && kind != null) {
+            plugins.add(new Plugin(kind, plugin.path("Name").asText()));
           }
         }
       }
