@@ -25,10 +25,11 @@ import org.jspecify.annotations.Nullable;
  * The broker's settings are left alone, because they can be in any variable or file, and some
  * images derive their listeners from them.
  *
- * <p>Kafka writes an address as a host name followed by a port of four bytes, so only the headers
- * of messages are parsed. The same bytes could be a user's data. A connection is therefore changed
- * only if it begins with the request ApiVersions, as that of every Kafka client does, and only in
- * the responses that advertise brokers. {@link KafkaRecords} skips the records in those responses.
+ * <p>Kafka writes an address as a host name followed by a port of four bytes, or of two in
+ * DescribeQuorum, so only the headers of messages are parsed. The same bytes could be a user's
+ * data. A connection is therefore changed only if it begins with the request ApiVersions, as that
+ * of every Kafka client does, and only in the responses that advertise brokers. {@link
+ * KafkaRecords} skips the records in those responses.
  */
 final class KafkaAddresses {
   private static final List<ByteBuffer> HOSTS =
@@ -43,6 +44,7 @@ final class KafkaAddresses {
    */
   private static final Set<Integer> ASK_FOR_BROKERS = Set.of(3, 10, 55, 60, 79);
 
+  private static final int DESCRIBE_QUORUM = 55;
   private static final int PRODUCE = 0;
   private static final int FETCH = 1;
   private static final int SHARE_FETCH = 78;
@@ -62,11 +64,15 @@ final class KafkaAddresses {
   /** The responses that may advertise brokers and have yet to arrive, by correlation id. */
   private final Map<Integer, KafkaRecords> awaited = new ConcurrentHashMap<>();
 
+  /** The correlation ids of the awaited responses whose ports have two bytes. */
+  private final Set<Integer> shortPorts = ConcurrentHashMap.newKeySet();
+
   private final Deque<Integer> produces = new ArrayDeque<>();
 
   private volatile boolean isKafka;
   private boolean hasBegun;
   private @Nullable KafkaRecords current;
+  private int portBytes = Integer.BYTES;
   private byte[] heldBack = new byte[0];
 
   /**
@@ -120,7 +126,9 @@ final class KafkaAddresses {
       if (response != null) {
         awaited.put(header.getInt(8), response);
       }
-      if (type == PRODUCE) {
+      if (type == DESCRIBE_QUORUM) {
+        shortPorts.add(header.getInt(8));
+      } else if (type == PRODUCE) {
         produces.add(header.getInt(8));
         if (produces.size() > MAX_PRODUCES) {
           awaited.remove(produces.remove());
@@ -153,7 +161,10 @@ final class KafkaAddresses {
     heldBack = new byte[0];
     responses.split(
         all.slice(held, all.limit() - held),
-        header -> current = awaited.remove(header.getInt(4)),
+        header -> {
+          current = awaited.remove(header.getInt(4));
+          portBytes = shortPorts.remove(header.getInt(4)) ? Short.BYTES : Integer.BYTES;
+        },
         (at, count, complete) -> {
           if (current != null) {
             int from = at + current.skip(all.slice(held + at, count));
@@ -161,7 +172,7 @@ final class KafkaAddresses {
             int end = held + at + count;
             replacePorts(all.slice(start, end - start));
             if (!complete) {
-              heldBack = new byte[Math.min(end - start, HOST_BYTES + Integer.BYTES - 1)];
+              heldBack = new byte[Math.min(end - start, HOST_BYTES + portBytes - 1)];
               all.get(end - heldBack.length, heldBack).limit(end - heldBack.length);
             }
           }
@@ -170,9 +181,12 @@ final class KafkaAddresses {
   }
 
   private void replacePorts(ByteBuffer data) {
-    for (int port = HOST_BYTES; port + Integer.BYTES <= data.limit(); port++) {
-      if (data.getShort(port) == 0 && HOSTS.contains(data.slice(port - HOST_BYTES, HOST_BYTES))) {
-        data.putInt(port, replacements.getOrDefault(data.getInt(port), data.getInt(port)));
+    for (int port = HOST_BYTES; port + portBytes <= data.limit(); port++) {
+      if ((portBytes == Short.BYTES || data.getShort(port) == 0)
+          && HOSTS.contains(data.slice(port - HOST_BYTES, HOST_BYTES))) {
+        int low = port + portBytes - Short.BYTES;
+        int advertised = data.getChar(low);
+        data.putShort(low, replacements.getOrDefault(advertised, advertised).shortValue());
       }
     }
   }

@@ -51,6 +51,22 @@ class KafkaAddressesTest {
   }
 
   @Test
+  void theShortPortOfAQuorumsListenerIsReplaced() {
+    KafkaAddresses connection = new KafkaAddresses(Map.of(9092, 41000));
+    connection.sent(
+        ByteBuffer.wrap(HexFormat.of().parseHex(KAFKA + "0000000a0037000200000002ffff")));
+    ByteBuffer response =
+        ByteBuffer.allocate(19)
+            .putInt(15)
+            .putInt(2)
+            .put("localhost".getBytes(US_ASCII))
+            .putShort((short) 9092)
+            .flip();
+
+    assertThat((int) connection.received(response).getChar(17)).isEqualTo(41000);
+  }
+
+  @Test
   void anAddressIsReplacedWhereverTheResponsesAreSplit() {
     byte[] responses = responses(9092);
     for (int size = 1; size <= responses.length; size++) {
