@@ -164,6 +164,11 @@ final class Fencing {
     return guard == null || guard.lease.isHeld() ? null : guard.cause;
   }
 
+  /** Checks whether a fenced task would have to stop if no leader renewed its lease. */
+  boolean holdsLeases() {
+    return guards.values().stream().anyMatch(guard -> guard.run.isFenced() && guard.lease.isHeld());
+  }
+
   /** Discards the lease and timer of a task that has ended or was removed from the node. */
   void release(TaskRun run) {
     waiting.remove(run);
@@ -192,6 +197,10 @@ final class Fencing {
   }
 
   private MonotonicTime deadline(TaskRun run) {
+    if (run.isFenced() && run.assignment().task().state().isTerminal()) {
+      // The leader has given the task up, so its successor may already run.
+      return MonotonicTime.now(loop);
+    }
     return (run.isFenced() ? confirmed : answered).plus(limit(run));
   }
 

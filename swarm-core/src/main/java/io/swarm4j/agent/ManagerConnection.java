@@ -37,6 +37,7 @@ final class ManagerConnection {
 
   private static final Duration OUTAGE_POLL = Duration.ofMillis(250);
   private static final Duration IMAGE_POLL = Duration.ofSeconds(15);
+  private static final int SEARCHES_PER_BEAT = 3;
 
   /** Connects the session to the rest of the agent. The methods are called on the agent's loop. */
   interface Listener {
@@ -91,6 +92,7 @@ final class ManagerConnection {
   private boolean closing;
   private Timer retry = Timer.NONE;
   private Timer heartbeat = Timer.NONE;
+  private Timer search = Timer.NONE;
   private boolean recovered;
   private boolean closed;
 
@@ -191,6 +193,7 @@ final class ManagerConnection {
               () -> loop.execute(() -> connectionClosed(mine, begun)));
       link = fresh;
       fresh.send(first);
+      planSearch();
       heartbeat.cancel();
       heartbeat =
           loop.schedule(
@@ -218,6 +221,27 @@ final class ManagerConnection {
       backoff.reset();
       closeLink();
       connect();
+    }
+  }
+
+  /**
+   * Searches for another leader until the current link is answered or closed. Waiting for the
+   * link's timeout could take the rest of the lease. Nodes without a fenced task can afford that
+   * wait, and do not add to the load of an election.
+   */
+  private void planSearch() {
+    search.cancel();
+    if (link instanceof ReplicatedLink silent
+        && silent.hasOtherManagers()
+        && !notifiedOfElections
+        && fencing.holdsLeases()) {
+      search =
+          loop.schedule(
+              fencing.timing().heartbeat().dividedBy(SEARCHES_PER_BEAT),
+              () -> {
+                silent.seekOtherLeader();
+                planSearch();
+              });
     }
   }
 
@@ -263,6 +287,7 @@ final class ManagerConnection {
     }
     session = -1;
     heartbeat.cancel();
+    search.cancel();
     Managers.Link old = link;
     link = null;
     if (old != null) {
@@ -301,6 +326,7 @@ final class ManagerConnection {
     } else if (message instanceof ToNode.HeartbeatHeard heard && heard.session() == session) {
       fencing.renew(
           NodeTiming.of(heard.failover(), heard.next()), sentAt(heard), heard.unconfirmed());
+      search.cancel();
       unansweredBeats = 0;
       backoff.spreadOver(heard.spread());
       deleter.handle(heard.deletions());
@@ -376,6 +402,7 @@ final class ManagerConnection {
         firstUnansweredAt,
         registered.unconfirmed());
     session = registered.session();
+    search.cancel();
     expectedSequence = 0;
     backoff.reset();
     unansweredBeats = 0;
@@ -409,6 +436,8 @@ final class ManagerConnection {
     }
     if (unansweredBeats == 1) {
       firstUnansweredAt = MonotonicTime.now(loop);
+    } else {
+      planSearch();
     }
     open.send(
         new ToManager.Heartbeat(

@@ -10,4 +10,11 @@ public interface ReplicatedLink extends Managers.Link {
 
   /** Returns whether the node knows of other managers, which can elect a new leader. */
   boolean hasOtherManagers();
+
+  /**
+   * Asks the other managers who leads, because the manager of this link does not answer. The link
+   * is closed if one of them names another leader, and otherwise stays open, since its manager may
+   * only be slow.
+   */
+  default void seekOtherLeader() {}
 }

@@ -120,6 +120,17 @@ public final class KnownManagers {
     }
   }
 
+  /**
+   * Returns the known managers other than the one at {@code address}. The list is empty if that
+   * address is not a known one, because it may then be a second address of any manager.
+   */
+  synchronized List<HostPort> besides(HostPort address) {
+    List<HostPort> all = addresses.stream().map(HostPort::parse).toList();
+    return all.contains(address)
+        ? all.stream().filter(each -> !each.equals(address)).toList()
+        : List.of();
+  }
+
   /** Returns the number of known managers, not counting the fallback addresses. */
   synchronized int count() {
     return addresses.size();

@@ -4,6 +4,7 @@ import io.swarm4j.agent.internal.ReplicatedLink;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.time.Chance;
@@ -127,6 +128,7 @@ public final class RemoteManagers implements Managers {
     private final Runnable closed;
     private final AtomicBoolean ended = new AtomicBoolean();
     private final ArrayDeque<ToManager> waiting = new ArrayDeque<>();
+    private final LeaderSearch search = new LeaderSearch(client, this::leaderFound);
     private volatile Versions versions = Versions.FIRST;
     private volatile boolean unanswered;
     private boolean sentAnyMessage;
@@ -165,6 +167,24 @@ public final class RemoteManagers implements Managers {
     }
 
     @Override
+    public void seekOtherLeader() {
+      try {
+        if (unanswered && !ended.get()) {
+          search.ask(known.besides(address));
+        }
+      } catch (UnavailableException closing) {
+        LOG.debug("the other managers cannot be asked for the leader", closing);
+      }
+    }
+
+    private void leaderFound(HostPort leader) {
+      if (unanswered && !ended.get() && !leader.equals(address)) {
+        known.leads(leader.toString());
+        channel.shutdownNow();
+      }
+    }
+
+    @Override
     public void onHeaders(Metadata headers) {
       versions =
           Objects.requireNonNullElse(
@@ -188,6 +208,7 @@ public final class RemoteManagers implements Managers {
     @Override
     public void onMessage(FromManager message) {
       unanswered = false;
+      search.stop();
       if (message instanceof FromManager.Says says) {
         if (says.message() instanceof ToNode.Registered) {
           known.reached(address.toString());
@@ -203,6 +224,7 @@ public final class RemoteManagers implements Managers {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+      search.stop();
       String leader = trailers.get(NodeProtocol.LEADER);
       if (leader != null) {
         known.leads(leader);
@@ -246,6 +268,7 @@ public final class RemoteManagers implements Managers {
 
     @Override
     public void close() {
+      search.stop();
       if (ended.compareAndSet(false, true)) {
         if (unanswered) {
           known.markUnresponsive(address.toString());
