@@ -1,13 +1,18 @@
 package io.swarm4j.server;
 
+import io.swarm4j.model.Node;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.internal.config.NodeDirectory;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.View;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.UUID;
@@ -114,6 +119,9 @@ final class NodeProcess {
       Properties request, Consumer<Map<String, String>> reply, ShutdownSignal signal) {
     Map<String, String> response = status();
     if (!"restart".equals(request.getProperty("action"))) {
+      if (request.containsKey("writers")) {
+        response.put("writers", String.join("\n", writers()));
+      }
       reply.accept(response);
       return;
     }
@@ -165,6 +173,19 @@ final class NodeProcess {
             Boolean.toString(node.isMember() || node.isLocked()),
             "troubles",
             String.join("; ", node.troubles())));
+  }
+
+  private List<String> writers() {
+    try {
+      if (!node.isMember()) {
+        return List.of();
+      }
+      View view = Confinement.whole(node.local().knownView());
+      Node self = view.node(node.id());
+      return self == null ? List.of(RestartedWriters.UNKNOWN) : RestartedWriters.of(view, self);
+    } catch (UnavailableException unknown) {
+      return List.of(RestartedWriters.UNKNOWN);
+    }
   }
 
   /** Checks that the next process could take over, and returns warnings for the operator. */

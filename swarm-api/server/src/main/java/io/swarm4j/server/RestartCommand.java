@@ -78,12 +78,14 @@ final class RestartCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     // A process that hangs must not find a request to restart long after this command has failed.
-    Properties before = ask(Map.of("action", "status"), statusTimeout());
+    Properties before = ask(Map.of("action", "status", "writers", "true"), statusTimeout());
     String pid = before.getProperty("pid", "");
     SystemdUnit unit = SystemdUnit.of(pid);
     if (!before.containsKey("checks")) {
       checkConfigOf(pid);
     }
+    before.getProperty("writers", RestartedWriters.UNKNOWN).lines().forEach(out::println);
+    out.flush();
     String launcher = Objects.requireNonNullElse(System.getenv("SWARM4J_LAUNCHER"), "");
     Properties old =
         ask(
