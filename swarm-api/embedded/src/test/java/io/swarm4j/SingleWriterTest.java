@@ -9,11 +9,14 @@ import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.Volume;
@@ -24,6 +27,8 @@ import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulatedRuntime;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.SingleWriters;
+import io.swarm4j.volume.internal.StorageClaims;
+import io.swarm4j.volume.internal.WriterWarnings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +50,13 @@ class SingleWriterTest {
       Mount.volume("nfs", "/data")
           .withDriverOptions(Map.of("type", "nfs", "o", "addr=nas,rw", "device", ":/db"));
   private static final Mount PLUGIN = Mount.volume("plugin", "/data").withDriver("rclone");
+  private static final Mount LOCAL = Mount.volume("local", "/data");
+
+  /** A volume that only its node can recognize as shared. */
+  private static final Mount EXTERNAL =
+      Mount.volume("external", "/data").withDriverOptions(Map.of("o", "shared"));
+
+  private static final String LOCAL_DATA = "swarm4j.moves.local-data";
   private static final UpdatePolicy START_FIRST =
       UpdatePolicy.DEFAULT.withOrder(UpdateOrder.START_FIRST);
 
@@ -101,7 +113,7 @@ class SingleWriterTest {
   }
 
   static List<Mount> storage() {
-    return List.of(BIND, FOLDER, NFS, PLUGIN);
+    return List.of(BIND, FOLDER, NFS, PLUGIN, EXTERNAL);
   }
 
   @ParameterizedTest
@@ -402,5 +414,241 @@ class SingleWriterTest {
         .doesNotContain("may keep writing");
     assertThat(swarm.services().plan(writer("db", PLUGIN)).toString())
         .doesNotContain("may keep writing");
+  }
+
+  private void setLevel(int level) {
+    sim.cluster().join(sim.cluster().submit(tx -> tx.put(tx.cluster().withFeatureLevel(level))));
+  }
+
+  private int level() {
+    return sim.cluster().view().cluster().featureLevel();
+  }
+
+  private static ServiceSpec onWorkers(ServiceSpec spec) {
+    return spec.withConstraint("node.role==worker");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {8, 9})
+  void aWaitingJobWithANetworkSaysWhyAndStartsWhenTheStorageIsFree(int level) {
+    setLevel(level);
+    swarm.networks().create(NetworkSpec.overlay("back"));
+    create(writer("db", BIND));
+    create(
+        plain("job", BIND)
+            .withImage("job")
+            .withNetwork("back")
+            .withMode(new ServiceMode.ReplicatedJob(1, 1)));
+
+    TaskStatus waiting = swarm.services().tasks("job").get(0).status();
+    assertThat(waiting.err()).startsWith("its storage allows one writer, and belongs to db.1");
+    assertThat(waiting.reason())
+        .isInstanceOf(level == 8 ? Reason.AwaitingPredecessor.class : Reason.AwaitingStorage.class);
+
+    swarm.services().scale("db", 0);
+    settle();
+    assertThat(swarm.services().explain("job").completed()).isOne();
+    assertThat(level()).isEqualTo(level);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "remove, return",
+    "remove, reboot",
+    "remove, removal",
+    "orphan, return",
+    "orphan, removal"
+  })
+  void aTaskThatTheSwarmHasGivenUpKeepsItsStorageUntilItsNodeAnswersOrIsRemoved(
+      String loss, String end) {
+    swarm.networks().create(NetworkSpec.overlay("back"));
+    create(onWorkers(plain("import", BIND)).withNetwork("back"));
+    String lost = machineOf(running("import"));
+    sim.cluster().kill(lost);
+    swarm.services().scale("import", 0);
+    settle();
+    if (loss.equals("remove")) {
+      swarm.services().remove("import");
+      settle();
+      swarm.networks().remove("back");
+    } else {
+      sim.cluster()
+          .join(
+              sim.cluster()
+                  .submit(
+                      tx ->
+                          tx.put(
+                              tx.cluster()
+                                  .withSpec(
+                                      tx.cluster()
+                                          .spec()
+                                          .withOrphanAfter(Duration.ofSeconds(5))))));
+    }
+    sim.cluster().deposeLeader();
+    settle();
+    assertThat(sim.cluster().view().tasks()).isEmpty();
+
+    create(writer("db", BIND));
+    create(plain("elsewhere", BIND.withSource("/mnt/other")));
+    assertThat(sim.running("db")).isEmpty();
+    assertThat(explain("db")).contains("import.1, which may still run on node " + lost);
+    running("elsewhere");
+
+    if (!end.equals("return")) {
+      sim.cluster()
+          .runtime(lost)
+          .tasks()
+          .forEach(task -> sim.cluster().runtime(lost).crash(task, 137));
+    }
+    if (end.equals("removal")) {
+      swarm.nodes().remove(lost, false);
+    } else {
+      sim.cluster().heal();
+    }
+    settle();
+    running("db");
+    assertThat(StorageClaims.kept(sim.cluster().view())).isEmpty();
+  }
+
+  @Test
+  void theClaimOfARemovedServiceDelaysNoTaskWithoutTheLabel() {
+    create(onWorkers(plain("import", BIND)));
+    sim.cluster().kill(machineOf(running("import")));
+    swarm.services().remove("import");
+    settle();
+
+    create(plain("import", BIND));
+
+    running("import");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, false", "9, false", "8, true"})
+  void aRollbackAndAnElectionDoNotShortenTheWaitForAStoppingWriter(int level, boolean upgrades) {
+    sim.cluster()
+        .join(sim.cluster().submit(tx -> tx.put(tx.cluster().withSpec(ClusterSpec.DEFAULT))));
+    setLevel(level);
+    create(onWorkers(writer("db", BIND)));
+    Task first = running("db");
+    swarm
+        .services()
+        .update(
+            "db",
+            spec ->
+                spec.withTask(
+                    spec.task()
+                        .withContainer(
+                            spec.task().container().withStopGracePeriod(Duration.ofMinutes(5)))));
+    sim.pass(Duration.ofSeconds(15));
+    sim.cluster().kill(machineOf(first));
+    swarm.services().rollback("db");
+    if (upgrades) {
+      swarm.finishUpgrade();
+    }
+    sim.cluster().deposeLeader();
+
+    sim.pass(Duration.ofMinutes(4));
+    assertThat(sim.cluster().runtime(machineOf(first)).isRunning(first.id())).isTrue();
+    assertThat(runningOnMachines()).isOne();
+
+    sim.pass(Duration.ofMinutes(3));
+    assertThat(running("db").id()).isNotEqualTo(first.id());
+    assertThat(level()).isEqualTo(upgrades ? 9 : level);
+    assertThat(sim.cluster().view().records("swarm4j.task-grant")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLabelledLocalVolumeKeepsItsHome(boolean labelledFromTheStart) {
+    ServiceSpec db = onWorkers(writer("db", LOCAL)).withLabel(LOCAL_DATA, "requires");
+    create(labelledFromTheStart ? db : db.withLabels(Map.of(LOCAL_DATA, "requires")));
+    String home = machineOf(running("db"));
+    swarm.services().remove("db");
+    settle();
+    sim.cluster().powerOff(home, false);
+    settle();
+
+    create(db);
+    assertThat(runningOnMachines()).isZero();
+    assertThat(explain("db")).contains("is on node " + home, "names the volume local");
+
+    sim.cluster().heal();
+    settle();
+    assertThat(machineOf(running("db"))).isEqualTo(home);
+  }
+
+  @Test
+  void aSharedVolumeIgnoresTheHomeThatAnUnlabelledServiceHasGivenIt() {
+    create(onWorkers(plain("backup", EXTERNAL.withReadOnly(true))));
+    create(onWorkers(writer("db", EXTERNAL)).withLabel(LOCAL_DATA, "requires"));
+    swarm.services().remove("backup");
+    String first = machineOf(running("db"));
+
+    sim.cluster().powerOff(first, false);
+    settle();
+
+    assertThat(machineOf(running("db"))).isNotEqualTo(first);
+    assertThat(swarm.services().explain("db").problems()).isEmpty();
+  }
+
+  @Test
+  void theUpgradeGivesALabelledVolumeTheHomeThatHasItsNewestData() {
+    setLevel(8);
+    create(onWorkers(plain("db", LOCAL)).withLabel(LOCAL_DATA, "requires"));
+    String former = machineOf(running("db"));
+    swarm.services().update("db", spec -> spec.withLabel(LABEL, "/data"));
+    swarm.nodes().update(former, spec -> spec.withAvailability(Node.Availability.DRAIN));
+    settle();
+    sim.cluster().heal();
+    Task moved = running("db");
+    assertThat(machineOf(moved)).isNotEqualTo(former);
+
+    swarm.finishUpgrade();
+    settle();
+
+    assertThat(running("db").id()).isEqualTo(moved.id());
+    assertThat(swarm.volumes().list()).extracting(Volume::home).containsExactly(moved.nodeId());
+  }
+
+  @Test
+  void aSingleWriterUsesAFencedNodeOnlyIfNoOtherIsLeft() {
+    sim.cluster()
+        .join(
+            sim.cluster()
+                .submit(
+                    tx -> {
+                      Node node = tx.node(sim.cluster().node("w1"));
+                      return tx.put(
+                          node.withSpec(
+                              node.spec()
+                                  .withLabels(Map.of(FenceLabels.FENCED, "2026-01-01T00:00:00Z"))));
+                    }));
+    create(onWorkers(writer("db", BIND.withSource("/mnt/db{{.Task.Slot}}"))).withReplicas(2));
+    assertThat(sim.running("db")).extracting(this::machineOf).containsExactly("w2", "w2");
+    assertThat(WriterWarnings.findings(sim.cluster().view()))
+        .singleElement()
+        .asString()
+        .contains("node w1 was fenced", "--label-rm swarm4j.fenced w1");
+
+    sim.cluster().powerOff("w2", false);
+    settle();
+
+    assertThat(sim.running("db")).extracting(this::machineOf).containsExactly("w1", "w1");
+  }
+
+  @Test
+  void labellingAServiceThatNoNodeCanGuardNamesTheRemedy() {
+    sim.cluster().machines().forEach(machine -> announce(machine, FenceLabels.GUARD, "false"));
+    create(plain("db", BIND));
+
+    swarm.services().update("db", spec -> spec.withLabel(LABEL, "/data"));
+    settle();
+
+    assertThat(
+            List.of(
+                explain("db"),
+                ReferenceWarnings.ofSettings(sim.cluster().view(), writer("db", BIND)).toString(),
+                WriterWarnings.findings(sim.cluster().view()).toString()))
+        .allSatisfy(text -> assertThat(text).contains("needs a lease guard", "as root"));
   }
 }

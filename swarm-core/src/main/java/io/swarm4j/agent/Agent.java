@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +75,10 @@ public final class Agent implements AutoCloseable {
   private final AgentShutdown shutdown;
   private final Map<TaskId, TaskRun> runs = new LinkedHashMap<>();
   private final Map<TaskId, List<Network>> networks = new ConcurrentHashMap<>();
+
+  /** The tasks that the leader has withdrawn, and that may still write to their storage. */
+  private final Set<TaskId> withdrawnWriters = new LinkedHashSet<>();
+
   private String address;
   private @Nullable TaskStreams streams;
   private AgentListener listener = AgentListener.NONE;
@@ -335,7 +340,10 @@ public final class Agent implements AutoCloseable {
       listener.described(described);
       reporter.describe(null);
       List<TaskId> live =
-          runs.values().stream().filter(run -> !run.isOver()).map(TaskRun::id).toList();
+          Stream.concat(
+                  runs.values().stream().filter(run -> !run.isOver()).map(TaskRun::id),
+                  withdrawnWriters.stream())
+              .toList();
       return new ToManager.Register(
           node,
           described,
@@ -474,7 +482,7 @@ public final class Agent implements AutoCloseable {
   private void remove(TaskId id) {
     TaskRun run = runs.remove(id);
     networks.remove(id);
-    reporter.forget(id);
+    boolean unreported = reporter.forget(id);
     listener.removed(id);
     if (run != null) {
       fencing.release(run);
@@ -483,7 +491,28 @@ public final class Agent implements AutoCloseable {
       if (mayWrite) {
         holdBackWritersUntil(removed);
       }
+      if (run.mayClaimStorage() && (unreported || !run.isOver() || !run.isAssigned())) {
+        reportEnd(run);
+      }
     }
+  }
+
+  /**
+   * Reports the end of a task that the leader has withdrawn. The leader may have deleted the task
+   * while this node was down, and then keeps its claim on storage until this report.
+   */
+  private void reportEnd(TaskRun run) {
+    Container container = run.container();
+    withdrawnWriters.add(run.id());
+    CompletionStage<Void> stopped =
+        container == null ? CompletableFuture.completedFuture(null) : container.stop(Duration.ZERO);
+    stopped.thenRunAsync(
+        () -> {
+          withdrawnWriters.remove(run.id());
+          reporter.add(run.id(), TaskStatus.of(TaskState.SHUTDOWN, loop.now(), "shutdown"));
+          reporter.scheduleReport();
+        },
+        loop);
   }
 
   /**

@@ -8,6 +8,7 @@ import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Callbacks;
@@ -30,8 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ShutdownReport {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownReport.class);
-
-  static final String WHY = "the node was shut down";
 
   /** How long a node's shutdown waits for the leader to acknowledge its stopped tasks. */
   static final Duration LIMIT = Duration.ofSeconds(2);
@@ -128,7 +127,7 @@ final class ShutdownReport {
               () -> loop.execute(() -> answered(mine, 0)));
       List<Sample> usage = new ArrayList<>(meter.ofWithdrawn());
       unacknowledged.forEach(ended -> usage.addAll(meter.ofEnded(ended.task())));
-      link.send(new ToManager.Unfit(node, WHY, unacknowledged, usage));
+      link.send(new ToManager.Unfit(node, FormerTexts.SHUT_DOWN, unacknowledged, usage, true));
     } catch (RuntimeException unreachable) {
       LOG.debug(
           "node {} cannot reach a manager to report the tasks that it has stopped",
@@ -139,7 +138,7 @@ final class ShutdownReport {
   }
 
   private static boolean isConfirmation(ToNode answer) {
-    return answer instanceof ToNode.Refused refused && refused.why().equals(WHY);
+    return answer instanceof ToNode.Refused refused && refused.closed();
   }
 
   private void answered(long which, int heard) {

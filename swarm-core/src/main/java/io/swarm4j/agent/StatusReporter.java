@@ -69,9 +69,12 @@ final class StatusReporter {
     unreportedUsage.addAll(meter.ofWithdrawn());
   }
 
-  /** Discards the unsent status of a task that is no longer assigned to this node. */
-  void forget(TaskId task) {
-    unreported.remove(task);
+  /**
+   * Discards the unsent status of a task that is no longer assigned to this node, and returns
+   * whether there was one.
+   */
+  boolean forget(TaskId task) {
+    return unreported.remove(task) != null;
   }
 
   void forgetAll() {

@@ -4,6 +4,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.FormerTexts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -36,7 +37,7 @@ record StopCause(
   }
 
   static StopCause nodeShutDown(Duration grace, NodeId node) {
-    return withNode(grace, node, ShutdownReport.WHY);
+    return withNode(grace, node, FormerTexts.SHUT_DOWN);
   }
 
   static StopCause leaseExpired(Duration grace, NodeId node) {

@@ -13,8 +13,8 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.model.internal.StaleImages;
-import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.Objects;
@@ -151,7 +151,7 @@ final class TaskRun {
     assignment = latest;
     status = latest.task().status();
     if (latest.task().isDesiredAlive()) {
-      String detail = TaskEnds.NODE_RESTARTED;
+      String detail = FormerTexts.NODE_RESTARTED;
       become(TaskState.FAILED, "started", detail, new Reason.NodeLost(agent.node(), detail));
     } else {
       become(
@@ -196,6 +196,14 @@ final class TaskRun {
   private void resume(Assignment latest) {
     TaskStatus known = latest.task().status();
     if (isFenced() && isOver() && known.state().isTerminal()) {
+      if (container instanceof LastingContainer lasting && lasting.ranOnThisKernel()) {
+        // The report spares the leader the rest of the lease and the fence command.
+        status =
+            StopCause.withNode(Duration.ZERO, agent.node(), FormerTexts.NODE_RESTARTED)
+                .end(known, loop.now());
+        agent.changed(this);
+        return;
+      }
       // Stops tracking the task without reporting that it has exited. This machine may be a copy of
       // another machine, on which the original container is still running.
       abandon();
@@ -215,6 +223,10 @@ final class TaskRun {
         then(running.start(), this::found);
       } else {
         watch(running);
+        if (known.container().localVolumes() == null
+            && FenceLabels.isSingleWriter(latest.service())) {
+          then(running.start(), this::foundVolumes);
+        }
       }
       replaceAtDefect(running);
     }
@@ -226,6 +238,14 @@ final class TaskRun {
       status = status.withContainer(running);
       watch(Objects.requireNonNull(container));
       files.refresh();
+    }
+  }
+
+  /** Reports the local volumes of a single writer that an earlier version has started. */
+  private void foundVolumes(ContainerStatus running) {
+    ContainerStatus known = status.container();
+    if (known != null && !isOver()) {
+      report(status.withContainer(known.withLocalVolumes(running.localVolumes())));
     }
   }
 
@@ -342,7 +362,7 @@ final class TaskRun {
   private void replace(String defect) {
     if (isOver()
         && !stopping
-        && defect.equals(TaskEnds.STARTED_AGAIN)
+        && FormerTexts.isStartedAgain(defect)
         && !assignment().service().mode().isJob()) {
       // The operator wants the service to run, so the exit no longer counts as the task's result.
       TaskState state = status.state() == TaskState.COMPLETE ? TaskState.SHUTDOWN : status.state();
@@ -516,6 +536,16 @@ final class TaskRun {
                     failure);
               }
             });
+  }
+
+  /**
+   * Checks whether the task may have a claim on storage that no lease limits. The mounts of an
+   * adopted task are unknown until the leader assigns it.
+   */
+  boolean mayClaimStorage() {
+    return assignment == null
+        ? !(container instanceof LastingContainer lasting && lasting.isFenced())
+        : !isFenced() && !assignment.service().task().container().mounts().isEmpty();
   }
 
   /** Checks whether the task mounts a named local volume. */

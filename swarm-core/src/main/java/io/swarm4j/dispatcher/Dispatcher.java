@@ -24,7 +24,9 @@ import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
-import io.swarm4j.volume.internal.StorageFence;
+import io.swarm4j.volume.internal.StorageClaims;
+import io.swarm4j.volume.internal.StorageFencing;
+import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import java.time.Instant;
 import java.util.List;
@@ -63,7 +65,7 @@ public final class Dispatcher implements Reconciler {
   private @Nullable UsageHandover handover;
   private @Nullable ControlLoop controlLoop;
   private @Nullable Control control;
-  private @Nullable StorageFence fence;
+  private @Nullable StorageFencing fencing;
   private long lastSession;
 
   /** Creates a dispatcher that listens to the commits of {@code store}. */
@@ -102,8 +104,8 @@ public final class Dispatcher implements Reconciler {
     controlLoop = newControlLoop;
   }
 
-  void fenceWith(StorageFence command) {
-    fence = command;
+  void fenceWith(StorageFencing reconciler) {
+    fencing = reconciler;
   }
 
   /**
@@ -255,7 +257,10 @@ public final class Dispatcher implements Reconciler {
             })
         .whenComplete(
             (done, failure) ->
-                peer.out.accept(new ToNode.Refused(failure == null ? unfit.why() : NOT_LEADING)));
+                peer.out.accept(
+                    failure == null
+                        ? new ToNode.Refused(unfit.why(), unfit.closing())
+                        : new ToNode.Refused(NOT_LEADING)));
   }
 
   private void registered(
@@ -293,6 +298,8 @@ public final class Dispatcher implements Reconciler {
     if (status.state() != NodeState.READY || !ready.equals(node)) {
       tx.put(ready);
     }
+    StorageFencing.registered(
+        tx, node, ready, register.inventory() == null ? List.of() : register.inventory().tasks());
     if (register.volumes() != null) {
       UnrecordedVolumes.report(tx, node.id(), register.volumes());
     }
@@ -371,8 +378,20 @@ public final class Dispatcher implements Reconciler {
     control = newControl;
     handover = new UsageHandover(loop, Objects.requireNonNull(controlLoop), streams, ledger);
     ledger.begin(newControl, tx);
-    leases.begin(newControl, controlLoop, fence, tx);
+    TaskGrants.tidy(tx);
+    StorageClaims.releaseRemovedNodes(tx);
+    leases.begin(newControl, controlLoop, fencing(newControl, tx), tx);
     liveness.begin(newControl, Objects.requireNonNull(controlLoop), tx);
+  }
+
+  /** Returns the manager's fencing, or one that waits for a leader with a fence command. */
+  private StorageFencing fencing(Control newControl, Transaction tx) {
+    if (fencing != null) {
+      return fencing;
+    }
+    StorageFencing withoutCommand = new StorageFencing(loop, null);
+    withoutCommand.begin(newControl, tx);
+    return withoutCommand;
   }
 
   @Override
@@ -382,12 +401,14 @@ public final class Dispatcher implements Reconciler {
         liveness.nodeChanged(tx, node.id());
         if (change.after() == null) {
           Orphans.orphanUnheld(tx, node.id(), "Task belonged to a node that has been deleted");
+          StorageClaims.releaseRemovedNodes(tx);
         }
       } else if (change.before() instanceof Cluster before
           && change.after() instanceof Cluster after) {
         leases.clusterChanged(before, after, tx);
       }
     }
+    TaskGrants.follow(changes, tx);
     liveness.markUnknown(tx);
     ledger.reconcile(changes, tx);
   }

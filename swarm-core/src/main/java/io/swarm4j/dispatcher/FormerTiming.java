@@ -15,6 +15,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.volume.internal.TaskGrants;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -81,10 +82,8 @@ final class FormerTiming {
    * normally {@code end}. It is later if the swarm's settings have shortened leases recently,
    * because the task's node may not have received that change and may still use the longer lease.
    */
-  MonotonicTime extend(MonotonicTime end, State state, Task task) {
-    return until != null && state.specOf(task).isFenced()
-        ? end.max(until.plus(state.stopGraceOf(task)))
-        : end;
+  MonotonicTime extend(MonotonicTime end, Duration stopGrace) {
+    return until == null ? end : end.max(until.plus(stopGrace));
   }
 
   void clusterChanged(Cluster before, Cluster after, Transaction tx) {
@@ -127,7 +126,9 @@ final class FormerTiming {
       last = last.plus(longestLostLease(tx));
     }
     for (Task task : tx.tasks()) {
-      last = task.holdsNode() ? extend(last, tx, task) : last;
+      if (task.holdsNode() && tx.specOf(task).isFenced()) {
+        last = extend(last, TaskGrants.longestStopGrace(tx, task));
+      }
     }
     timer.cancel();
     if (last.isAfter(now)) {

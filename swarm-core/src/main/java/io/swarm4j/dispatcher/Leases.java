@@ -11,8 +11,8 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.FormerLeases;
+import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.model.internal.NodeTiming;
-import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.store.State;
@@ -22,9 +22,12 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.MonotonicTime;
-import io.swarm4j.volume.internal.StorageFence;
+import io.swarm4j.volume.internal.StorageFencing;
+import io.swarm4j.volume.internal.TaskGrants;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -52,6 +55,9 @@ import org.jspecify.annotations.Nullable;
  * grants by the time since a majority last confirmed its leadership. In effect, no lease from a
  * replaced leader begins after the next election. A new leader measures all leases from the start
  * of its own term.
+ *
+ * <p>A deadline that was granted never becomes earlier. The leader waits for the longest stop grace
+ * period that the node may have received, which {@link TaskGrants} keeps for later leaders.
  *
  * <p>A closed connection never ends a lease, even though this makes failover slower. A proxy, a
  * firewall or a failed handshake can close the connection while the process behind it keeps
@@ -91,7 +97,11 @@ final class Leases {
     /** When this leader started to track the task, or last learned that it has not stopped. */
     private MonotonicTime since;
 
+    /** The task's node as it was when the task's process last showed itself. */
     private @Nullable Node node;
+
+    /** The longest stop grace period that this leader has sent for the task. */
+    private Duration sentGrace = Duration.ZERO;
 
     private boolean expired;
     private Timer timer = Timer.NONE;
@@ -123,9 +133,8 @@ final class Leases {
    * concerns all tasks that are assigned to a node and may run only while they hold a lease. Any of
    * them may be running, so each lease is measured from now.
    */
-  void begin(
-      Control control, ControlLoop controlLoop, @Nullable StorageFence fence, Transaction tx) {
-    fencing = new StorageFencing(loop, control, fence);
+  void begin(Control control, ControlLoop controlLoop, StorageFencing storage, Transaction tx) {
+    fencing = storage;
     writes = controlLoop;
     formerTiming.begin(control, tx);
     tx.tasks().forEach(task -> track(tx, task, true));
@@ -189,7 +198,13 @@ final class Leases {
     }
     lease.given = true;
     lease.holder = session;
+    noteNode(lease);
     return true;
+  }
+
+  private void noteNode(Lease lease) {
+    Node node = store.view().node(Objects.requireNonNull(lease.task.nodeId()));
+    lease.node = node == null ? lease.node : node;
   }
 
   /**
@@ -203,6 +218,9 @@ final class Leases {
     }
     Lease lease = leases.get(task.id());
     if (lease != null && !lease.expired) {
+      if (!task.isDesiredAlive()) {
+        lease.sentGrace = Collections.max(List.of(lease.sentGrace, state.stopGraceOf(task)));
+      }
       if (!lease.given) {
         claim(session, task.id());
       }
@@ -246,11 +264,13 @@ final class Leases {
   }
 
   private Duration remaining(State state, Lease lease) {
-    Duration grace = state.stopGraceOf(lease.task);
+    Task task = Objects.requireNonNullElse(state.task(lease.task.id()), lease.task);
+    Duration grace =
+        Collections.max(List.of(lease.sentGrace, TaskGrants.longestStopGrace(state, task)));
     MonotonicTime heard =
         lease.holder == null ? lease.since : lease.since.max(lease.holder.lastContact);
     MonotonicTime end = heard.plus(NodeTiming.of(state.cluster().spec()).fence(lease.after, grace));
-    return MonotonicTime.now(loop).until(formerTiming.extend(end, state, lease.task));
+    return MonotonicTime.now(loop).until(formerTiming.extend(end, grace));
   }
 
   /**
@@ -284,6 +304,7 @@ final class Leases {
     lease.expired = true;
     NodeId node = Objects.requireNonNull(lease.task.nodeId());
     if (lease.holder != null && sessions.isOpen(lease.holder)) {
+      noteNode(lease);
       // Mark the node as down first, so that the replacement is scheduled on another node.
       silent.accept(node);
     }
@@ -301,7 +322,7 @@ final class Leases {
       return;
     }
     boolean failed = restarted && task.isDesiredAlive();
-    String why = failed ? TaskEnds.NODE_RESTARTED : EXPIRED;
+    String why = failed ? FormerTexts.NODE_RESTARTED : EXPIRED;
     tx.put(
         task.withStatus(
             new TaskStatus(
@@ -316,6 +337,7 @@ final class Leases {
   /** Discards all leases and their timers when this manager loses leadership. */
   void end() {
     writes = null;
+
     leases.values().forEach(lease -> lease.timer.cancel());
     leases.clear();
     formerTiming.end();

@@ -8,7 +8,7 @@ import io.swarm4j.store.Store;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
-import io.swarm4j.volume.internal.StorageFence;
+import io.swarm4j.volume.internal.StorageFencing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,10 +51,12 @@ public final class Manager {
     List<Reconciler> all = new ArrayList<>();
     all.add(dispatcher);
     all.addAll(components);
-    components.stream()
-        .filter(StorageFence.class::isInstance)
-        .findFirst()
-        .ifPresent(fence -> dispatcher.fenceWith((StorageFence) fence));
+    for (Reconciler component : components) {
+      if (component instanceof StorageFencing fencing) {
+        dispatcher.fenceWith(fencing);
+      }
+    }
+
     this.control = new ControlLoop(store, loop, chance, all);
     this.dispatcher.attach(control);
   }

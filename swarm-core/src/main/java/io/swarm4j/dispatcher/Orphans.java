@@ -10,6 +10,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.StorageClaims;
 
 /**
  * Moves the tasks of a node to the final state {@code ORPHANED} when the node is not expected to
@@ -57,6 +58,7 @@ public final class Orphans {
   static void orphanLost(Transaction tx, NodeId node, String why) {
     for (Task task : tx.tasksOn(node)) {
       if (!hasLease(tx, task) && (!task.isDesiredAlive() || !isKept(tx.specOf(task)))) {
+        StorageClaims.keep(tx, task);
         orphan(tx, task, node, why);
       }
     }

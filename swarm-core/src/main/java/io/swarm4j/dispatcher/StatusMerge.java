@@ -13,6 +13,7 @@ import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.TaskErrors;
+import io.swarm4j.volume.internal.StorageClaims;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,6 +33,13 @@ final class StatusMerge {
 
   static void apply(Transaction tx, NodeId node, List<ToManager.TaskReport> reports) {
     reports.forEach(report -> apply(tx, node, report.task(), report.status()));
+    StorageClaims.release(
+        tx,
+        node,
+        task ->
+            reports.stream()
+                .anyMatch(
+                    report -> report.task().equals(task) && report.status().state().isTerminal()));
   }
 
   /**
@@ -41,6 +49,7 @@ final class StatusMerge {
    */
   static void markMissing(Transaction tx, Node node, ToManager.Inventory inventory) {
     Set<TaskId> present = new HashSet<>(inventory.tasks());
+    StorageClaims.release(tx, node.id(), task -> !present.contains(task));
     for (Task task : tx.tasksOn(node.id())) {
       if (task.isDesiredAlive()
           && task.state() == TaskState.RUNNING

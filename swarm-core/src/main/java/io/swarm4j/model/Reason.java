@@ -15,14 +15,15 @@ public sealed interface Reason {
 
   /**
    * {@return whether the managers are deliberately delaying the start of the task} This is the case
-   * while the task waits for a dependency, a restart delay or the previous task of its slot. Such a
-   * reason stays in the task's status while its node prepares the task.
+   * while the task waits for a dependency, a restart delay, its storage or the previous task of its
+   * slot. Such a reason stays in the task's status while its node prepares the task.
    */
   default boolean isHold() {
     return this instanceof Waiting
         || this instanceof RestartDelay
         || this instanceof CrashLoop
-        || this instanceof AwaitingPredecessor;
+        || this instanceof AwaitingPredecessor
+        || this instanceof AwaitingStorage;
   }
 
   /**
@@ -106,6 +107,16 @@ public sealed interface Reason {
    * @param predecessor the id of the previous task
    */
   record AwaitingPredecessor(TaskId predecessor) implements Reason {}
+
+  /**
+   * The task is waiting for another task that may write to the same storage, because one of the two
+   * is declared as the single writer of that storage.
+   *
+   * @param holder the id of the other task. That task may have been deleted with its service
+   * @since 0.9.0
+   */
+  @SinceLevel(9)
+  record AwaitingStorage(TaskId holder) implements Reason {}
 
   /**
    * The task's image is being pulled, or could not be obtained.

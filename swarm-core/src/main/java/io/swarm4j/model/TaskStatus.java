@@ -180,6 +180,8 @@ public record TaskStatus(
    * @param payloads the versions of the secrets and configs that the task currently has
    * @param result the value that the task's code passed to {@code JvmTask.result}, or null unless
    *     the task has completed with a result
+   * @param localVolumes the targets of the mounts whose volumes exist only on the task's node, or
+   *     null if the node has not checked that. Nodes check the volumes of single writers
    */
   public record ContainerStatus(
       String id,
@@ -188,9 +190,32 @@ public record TaskStatus(
       List<Integer> exposedPorts,
       @Nullable Ip address,
       List<PayloadVersion> payloads,
-      @Nullable Payload result) {
+      @Nullable Payload result,
+      @Nullable List<String> localVolumes) {
     /**
-     * Creates a container status. Null lists are treated as empty.
+     * Creates a container status. Null ports and payloads are treated as empty.
+     *
+     * @param id the id that the runtime assigned
+     * @param pid the process id, or 0 if there is none
+     * @param exitCode the exit code, or null until the program has exited
+     * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
+     * @param address the address at which the node reaches the task, or null if it uses the
+     *     addresses of the task's network attachments
+     * @param payloads the versions of the secrets and configs that the task currently has
+     * @param result the value that the task's code passed to {@code JvmTask.result}, or null unless
+     *     the task has completed with a result
+     * @param localVolumes the targets of the mounts whose volumes exist only on the task's node, or
+     *     null if the node has not checked that. Nodes check the volumes of single writers
+     * @since 0.9.0
+     */
+    public ContainerStatus {
+      exposedPorts = Copies.list(exposedPorts);
+      payloads = Copies.list(payloads);
+      localVolumes = localVolumes == null ? null : List.copyOf(localVolumes);
+    }
+
+    /**
+     * Creates a container status that says nothing about volumes.
      *
      * @param id the id that the runtime assigned
      * @param pid the process id, or 0 if there is none
@@ -203,9 +228,27 @@ public record TaskStatus(
      *     the task has completed with a result
      * @since 0.3.0
      */
-    public ContainerStatus {
-      exposedPorts = Copies.list(exposedPorts);
-      payloads = Copies.list(payloads);
+    public ContainerStatus(
+        String id,
+        long pid,
+        @Nullable Integer exitCode,
+        List<Integer> exposedPorts,
+        @Nullable Ip address,
+        List<PayloadVersion> payloads,
+        @Nullable Payload result) {
+      this(id, pid, exitCode, exposedPorts, address, payloads, result, null);
+    }
+
+    /**
+     * {@return a copy of this status with the given local volumes}
+     *
+     * @param targets the targets of the mounts whose volumes exist only on the task's node, or null
+     *     if they are unknown
+     * @since 0.9.0
+     */
+    public ContainerStatus withLocalVolumes(@Nullable List<String> targets) {
+      return new ContainerStatus(
+          id, pid, exitCode, exposedPorts, address, payloads, result, targets);
     }
 
     /**
@@ -236,7 +279,8 @@ public record TaskStatus(
      * @since 0.3.0
      */
     public ContainerStatus withResult(@Nullable Payload answer) {
-      return new ContainerStatus(id, pid, exitCode, exposedPorts, address, payloads, answer);
+      return new ContainerStatus(
+          id, pid, exitCode, exposedPorts, address, payloads, answer, localVolumes);
     }
 
     /**
@@ -288,7 +332,8 @@ public record TaskStatus(
      * @since 0.2.0
      */
     public ContainerStatus withExitCode(@Nullable Integer code) {
-      return new ContainerStatus(id, pid, code, exposedPorts, address, payloads, result);
+      return new ContainerStatus(
+          id, pid, code, exposedPorts, address, payloads, result, localVolumes);
     }
 
     /**
@@ -299,7 +344,8 @@ public record TaskStatus(
      * @since 0.2.0
      */
     public ContainerStatus withAddress(@Nullable Ip newAddress) {
-      return new ContainerStatus(id, pid, exitCode, exposedPorts, newAddress, payloads, result);
+      return new ContainerStatus(
+          id, pid, exitCode, exposedPorts, newAddress, payloads, result, localVolumes);
     }
 
     /**
@@ -314,7 +360,7 @@ public record TaskStatus(
       }
       List<Integer> ports = new ArrayList<>(exposedPorts);
       ports.add(port);
-      return new ContainerStatus(id, pid, exitCode, ports, address, payloads, result);
+      return new ContainerStatus(id, pid, exitCode, ports, address, payloads, result, localVolumes);
     }
 
     /**
@@ -323,7 +369,8 @@ public record TaskStatus(
      * @param inPlace the versions that the task currently has
      */
     public ContainerStatus withPayloads(List<PayloadVersion> inPlace) {
-      return new ContainerStatus(id, pid, exitCode, exposedPorts, address, inPlace, result);
+      return new ContainerStatus(
+          id, pid, exitCode, exposedPorts, address, inPlace, result, localVolumes);
     }
   }
 }

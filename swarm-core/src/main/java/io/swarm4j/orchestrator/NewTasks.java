@@ -137,7 +137,7 @@ final class NewTasks {
     if (FenceLabels.isSingleWriter(tx.specOf(task))) {
       SingleWriters.note(tx, task);
     }
-    Task holder =
+    StorageGate.Holder holder =
         start.desired() == TaskState.READY
             ? null
             : StorageGate.holder(tx, task.withMeta(Meta.NEW.in(service.scope())));

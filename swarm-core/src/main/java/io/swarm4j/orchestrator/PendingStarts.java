@@ -424,7 +424,7 @@ final class PendingStarts {
     if (task == null || task.desiredState() != TaskState.READY || task.state().isTerminal()) {
       return false;
     }
-    Task holder = StorageGate.holder(tx, task);
+    StorageGate.Holder holder = StorageGate.holder(tx, task);
     if (holder != null && isHeld(task) && Takeovers.predecessors(tx, task).isEmpty()) {
       TaskStatus waiting = StorageGate.waiting(tx, task, holder);
       if (!waiting.equals(task.status())) {
@@ -455,9 +455,10 @@ final class PendingStarts {
     Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;
     if (task != null
         && task.desiredState() == TaskState.READY
-        && task.status().reason() instanceof Reason.AwaitingPredecessor
         && !starts.containsKey(task.id())
-        && (tx.specOf(task).isFenced() || TaskWaits.isWaitingForStorage(task))) {
+        && (TaskWaits.isWaitingForStorage(task)
+            || (task.status().reason() instanceof Reason.AwaitingPredecessor
+                && tx.specOf(task).isFenced()))) {
       await(tx, task, FenceGate.holdersBefore(tx, task));
     }
   }

@@ -5,12 +5,15 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FenceLabels;
-import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.store.State;
 import io.swarm4j.volume.internal.SharedStorage;
 import io.swarm4j.volume.internal.SingleWriters;
+import io.swarm4j.volume.internal.StorageClaims;
+import io.swarm4j.volume.internal.TaskGrants;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -21,10 +24,9 @@ import org.jspecify.annotations.Nullable;
  * Keeps a task from starting while another task may write to the same storage, if either task is
  * declared as the single writer of that storage.
  *
- * <p>A task holds its storage from the order to run until it has terminated. The claim thus follows
- * from the stored tasks, and ends with them. Between two of its tasks, a single writer also keeps
- * its storage from jobs, undeclared writers and younger single writers, unless it waits for a
- * dependency.
+ * <p>{@link StorageClaims} says which tasks may write. Between two of its tasks, a single writer
+ * also keeps its storage from jobs, undeclared writers and younger single writers, unless it waits
+ * for a dependency.
  *
  * <p>Only tasks of one scope are compared, so that no tenant can block another. This class is
  * stateless.
@@ -34,23 +36,48 @@ final class StorageGate {
       Comparator.comparing((Service service) -> service.meta().createdAt())
           .thenComparing(Service::name);
 
+  private static final String STOPPING = ", which is stopping";
+
   private StorageGate() {}
 
+  /**
+   * A task for which another task must wait.
+   *
+   * @param description the task's name, and what would end the wait
+   */
+  record Holder(TaskId task, String description) {}
+
   /** Returns a task for which {@code next} must wait, or null. */
-  static @Nullable Task holder(State state, Task next) {
+  static @Nullable Holder holder(State state, Task next) {
     if (!isContested(state, next)) {
       return null;
     }
     SharedStorage storage = SharedStorage.of(state, next);
+    Task stored = storedHolder(state, next, storage);
+    if (stored != null) {
+      return new Holder(stored.id(), state.nameOf(stored) + remedy(state, stored));
+    }
+    for (StorageClaims.Claim claim : StorageClaims.kept(state)) {
+      Node node = state.node(claim.node());
+      if (node != null
+          && claim.scope().equals(next.scope())
+          && storage.conflictsWith(claim.storage())) {
+        return new Holder(claim.task(), claim.name() + (isDown(node) ? remedyFor(node) : STOPPING));
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Task storedHolder(State state, Task next, SharedStorage storage) {
     Predicate<Task> blocks =
         other ->
             !other.id().equals(next.id())
-                && (mayWrite(other) || hasPrecedence(state, other, next))
+                && (StorageClaims.mayWrite(state, other) || hasPrecedence(state, other, next))
                 && storage.conflictsWith(SharedStorage.of(state, other));
     // A waiting task is checked in every turn, and usually still waits for the same task.
     Task known =
-        next.status().reason() instanceof Reason.AwaitingPredecessor why
-            ? state.task(why.predecessor())
+        next.status().reason() instanceof Reason.AwaitingStorage why
+            ? state.task(why.holder())
             : null;
     if (known != null && known.scope().equals(next.scope()) && blocks.test(known)) {
       return known;
@@ -90,10 +117,6 @@ final class StorageGate {
         .flatMap(service -> state.tasksOf(service.id()).stream());
   }
 
-  private static boolean mayWrite(Task task) {
-    return !task.state().isTerminal() && !TaskWaits.wasNeverReleased(task);
-  }
-
   private static boolean hasPrecedence(State state, Task other, Task next) {
     return other.isDesiredAlive()
         && !other.serviceId().equals(next.serviceId())
@@ -110,25 +133,31 @@ final class StorageGate {
   }
 
   /** Returns the status of a task that waits for {@code holder}. */
-  static TaskStatus waiting(State state, Task task, Task holder) {
+  static TaskStatus waiting(State state, Task task, Holder holder) {
+    Reason reason =
+        TaskGrants.areStored(state)
+            ? new Reason.AwaitingStorage(holder.task())
+            : new Reason.AwaitingPredecessor(holder.task());
+    return task.status().because(reason, FormerTexts.STORAGE + holder.description());
+  }
+
+  private static String remedy(State state, Task holder) {
     Node node = holder.nodeId() == null ? null : state.node(holder.nodeId());
-    String remedy;
-    if (node != null
-        && node.status().state() == Node.NodeState.DOWN
-        && !state.specOf(holder).isFenced()) {
-      remedy =
-          ", which may still run on node "
-              + node.hostname()
-              + "; bring that node back, or switch it off and remove it";
-    } else {
-      remedy =
-          holder.isDesiredAlive()
-              ? "; stop that service, or mount the storage read-only"
-              : ", which is stopping";
+    if (node != null && isDown(node) && !state.specOf(holder).isFenced()) {
+      return remedyFor(node);
     }
-    return task.status()
-        .because(
-            new Reason.AwaitingPredecessor(holder.id()),
-            TaskWaits.STORAGE + state.nameOf(holder) + remedy);
+    return holder.isDesiredAlive()
+        ? "; stop that service, or mount the storage read-only"
+        : STOPPING;
+  }
+
+  private static boolean isDown(Node node) {
+    return node.status().state() == Node.NodeState.DOWN;
+  }
+
+  private static String remedyFor(Node down) {
+    return ", which may still run on node "
+        + down.hostname()
+        + "; bring that node back, or switch it off and remove it";
   }
 }

@@ -10,6 +10,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.StorageClaims;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -106,6 +107,7 @@ public final class TaskReaper implements Reconciler {
       } else if (change.after() instanceof Service service) {
         if (service.isRemoved()) {
           removed.add(service.id());
+          markSlots(tx, service); // A task that was scaled away earlier does not change again.
         } else if (change.before() instanceof Service before
             && (attempts(before) != attempts(service)
                 || (attempts(service) > 0 && before.specVersion() != service.specVersion()))) {
@@ -157,6 +159,7 @@ public final class TaskReaper implements Reconciler {
     for (Task task : tasks) {
       if (task.desiredState() == TaskState.REMOVE
           && (isOver(task) || isGivenUp(tx, service, task))) {
+        StorageClaims.keep(tx, task);
         tx.delete(task.id());
       } else if (!job || task.state() != TaskState.COMPLETE) {
         runs.computeIfAbsent(task.iteration(), run -> new ArrayList<>()).add(task);
@@ -171,6 +174,7 @@ public final class TaskReaper implements Reconciler {
   /**
    * Returns whether the task belongs to a removed service and its node is down. Such a task is
    * deleted without waiting for the node, to release the service's ports, addresses and networks.
+   * Its claim on storage remains in {@link StorageClaims}.
    *
    * <p>The result is false for a fenced task that may still be running. A fenced task must never
    * overlap with its replacement, so a new service with the same name must wait until the task has

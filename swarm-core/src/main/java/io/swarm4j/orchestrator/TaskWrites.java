@@ -6,8 +6,11 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.SharedStorage;
+import io.swarm4j.volume.internal.TaskGrants;
 import java.util.List;
 
 /** Provides the state changes by which the leader sets a task's desired state. */
@@ -43,11 +46,15 @@ final class TaskWrites {
     } else if (!task.state().isTerminal()) {
       String text = err.isEmpty() ? task.status().err() : err;
       ended = ended.withStatus(task.status().because(cause, text));
-      if (TaskWaits.wasNeverReleased(task) && StorageGate.isContested(tx, task)) {
+      if (TaskGrants.wasNeverReleased(tx, task)
+          && !SharedStorage.of(tx, task).written().isEmpty()) {
         // Without this mark, the task would hold its storage for as long as its node is down.
-        ended =
-            ended.withStatus(
-                task.status().because(cause, err).withMessage(TaskWaits.NEVER_STARTED));
+        TaskGrants.withhold(tx, task);
+        if (TaskWaits.isWaitingForStorage(task) || StorageGate.isContested(tx, task)) {
+          ended =
+              ended.withStatus(
+                  task.status().because(cause, err).withMessage(FormerTexts.NEVER_STARTED));
+        }
       }
     }
     return tx.put(ended);
@@ -76,7 +83,7 @@ final class TaskWrites {
           task.withStatus(
               task.status().because(Dependencies.reason(unmet), Dependencies.text(unmet))));
     }
-    Task writer = StorageGate.holder(tx, task);
+    StorageGate.Holder writer = StorageGate.holder(tx, task);
     if (writer != null) {
       return tx.put(waitingFor(tx, task, writer));
     }
@@ -91,7 +98,7 @@ final class TaskWrites {
   }
 
   /** Returns a new or waiting task as one that waits for another writer of its storage. */
-  static Task waitingFor(Transaction tx, Task task, Task writer) {
+  static Task waitingFor(Transaction tx, Task task, StorageGate.Holder writer) {
     return task.withDesiredState(TaskState.READY).withStatus(StorageGate.waiting(tx, task, writer));
   }
 }

@@ -17,7 +17,10 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.JoinOrder;
+import io.swarm4j.volume.internal.LabelledVolumes;
 import io.swarm4j.volume.internal.PendingDeletions;
+import io.swarm4j.volume.internal.SingleWriters;
+import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeClaims;
@@ -105,6 +108,13 @@ final class VolumeKeeper implements Reconciler {
         if (before.featureLevel() < VolumeCatalog.LEVEL && VolumeCatalog.isStored(tx)) {
           VolumeClaims.adopt(tx);
         }
+        if (TaskGrants.beginsToStore(change)) {
+          for (Service service : SingleWriters.services(tx)) {
+            tx.slotsOf(service.id())
+                .forEach(slot -> VolumeClaims.adoptLabelled(tx, service.id(), slot));
+          }
+          homesChanged = true;
+        }
       } else if (change.after() == null && change.before() instanceof Node node) {
         UnrecordedVolumes.nodeRemoved(tx, node);
         VolumeClaims.nodeRemoved(tx, node.id());
@@ -136,8 +146,13 @@ final class VolumeKeeper implements Reconciler {
     if (!task.isDesiredAlive() && task.nodeId() != null) {
       adoptFromIfDown(tx, tx.node(task.nodeId()));
     }
-    if (VolumeCatalog.isStored(tx) && VolumeClaims.hasStarted(task) && tx.task(task.id()) != null) {
-      boolean isNews = before == null || !VolumeClaims.hasStarted(before);
+    boolean checked =
+        LabelledVolumes.areReported(task)
+            && (before == null || !LabelledVolumes.areReported(before));
+    if (VolumeCatalog.isStored(tx)
+        && (checked || VolumeClaims.hasStarted(task))
+        && tx.task(task.id()) != null) {
+      boolean isNews = checked || before == null || !VolumeClaims.hasStarted(before);
       VolumeClaims.follow(tx, task.serviceId(), task.slot(), isNews ? task : null);
     }
   }

@@ -1,7 +1,6 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.model.DisconnectPolicy;
-import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
@@ -9,7 +8,6 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
@@ -49,48 +47,19 @@ final class FencesStory extends Story {
         (plan, chance) -> new FencesStory(plan, chance).write());
   }
 
-  /** Returns the same scenario with three services that compete for one shared folder. */
-  static Scenario writers() {
-    SimulatedImage stubborn = SimulatedImage.builder().ignoresStop(true).build();
-    return new Scenario(
-        "writers",
-        "two single writers and an undeclared writer compete for one folder during the faults of fences",
-        swarm -> swarm.workers(2).image("stubborn", stubborn),
-        (plan, chance) -> new FencesStory(plan, chance).compete());
-  }
-
-  private void compete() {
-    create(writer("database"));
-    create(writer("standby"));
-    plan.at(
-        at.plusSeconds(10),
-        "create importer",
-        c -> Users.create(c, writer("importer").withLabels(Map.of())));
-    write();
-    for (int i = 1; i <= FAULTS; i++) {
-      scale(at.multipliedBy(i).dividedBy(FAULTS + 1), "database", 1 - i % 2);
-    }
-    // A service that waits for its storage would keep the swarm from settling.
-    scale(at, "importer", 0);
-    scale(at, "standby", 0);
-  }
-
-  private void scale(Duration when, String service, int replicas) {
-    plan.at(
-        when,
-        "scale " + service + " to " + replicas,
-        c -> Users.update(c, service, spec -> spec.withReplicas(replicas)));
-  }
-
-  private static ServiceSpec writer(String name) {
-    return ServiceSpec.of(name, "stubborn")
-        .withMount(Mount.bind("/mnt/share", "/data"))
-        .withLabel(FenceLabels.SINGLE_WRITER, "/data");
+  /**
+   * Adds the faults of this scenario to the plan of another story, and returns the time at which
+   * they end.
+   */
+  static Duration addTo(Plan plan, Chance chance) {
+    FencesStory story = new FencesStory(plan, chance);
+    story.write();
+    return story.at;
   }
 
   private void write() {
     plan.at(at, "begin without backups", c -> backups.clear());
-    changeFailover(at);
+    changeFailover(plan, chance, at);
     create(fenced("shards", "stubborn", Duration.ZERO).withReplicas(MACHINES.size()));
     create(fenced("ledger", "web", Duration.ofSeconds(20)).withReplicas(2));
     at = Duration.ofSeconds(10);
@@ -155,7 +124,7 @@ final class FencesStory extends Story {
         NodeRole role = any(List.of(NodeRole.values()));
         plan.at(when, "make " + machine + " a " + role, c -> Users.role(c, machine, role));
       }
-      case 4 -> changeFailover(when);
+      case 4 -> changeFailover(plan, chance, when);
       case 6, 7 -> {
         int age = chance.nextInt(3);
         plan.at(when, "restore a backup", c -> restore(c, age));
@@ -196,8 +165,8 @@ final class FencesStory extends Story {
   }
 
   @SuppressWarnings("NullAway") // The generated setter accepts null but is not annotated.
-  private void changeFailover(Duration when) {
-    int seconds = any(FAILOVER_SECONDS);
+  static void changeFailover(Plan plan, Chance chance, Duration when) {
+    int seconds = FAILOVER_SECONDS.get(chance.nextInt(FAILOVER_SECONDS.size()));
     Duration failover = seconds == 0 ? null : Duration.ofSeconds(seconds);
     plan.at(
         when,
@@ -222,7 +191,7 @@ final class FencesStory extends Story {
     }
   }
 
-  private static InjectedFault pause(String name) {
+  static InjectedFault pause(String name) {
     return InjectedFault.of(
         "pause " + name,
         on(name, (cluster, machine) -> cluster.power().pause(machine)),

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 
 /**
  * Checks the guarantees of services with the disconnect policy {@code Fence}. No replica of such a
@@ -30,10 +31,12 @@ final class FencingInvariants {
   static final String ONE_WRITER = "no task writes to the storage of a running single writer";
 
   private final BiConsumer<String, String> breach;
+  private final BiPredicate<String, SimulatedContainer> isOfMember;
   private final List<Holder> writers = new ArrayList<>();
   private final Map<Slot, List<Holder>> holders = new HashMap<>();
   private final Map<Slot, Long> tokens = new HashMap<>();
   private final Set<TaskId> unguarded = new HashSet<>();
+  private long restoredAt;
 
   /**
    * Identifies a replica position, such as {@code web.2}, that must never run two tasks at once.
@@ -48,8 +51,12 @@ final class FencingInvariants {
    * Creates the checks for one swarm.
    *
    * @param breach receives the name of each violated invariant and a description of the violation
+   * @param isOfMember checks whether a container on a machine belongs to a node of the swarm, as
+   *     opposed to a removed node or to a machine that a copy has replaced
    */
-  FencingInvariants(BiConsumer<String, String> breach) {
+  FencingInvariants(
+      BiConsumer<String, String> breach, BiPredicate<String, SimulatedContainer> isOfMember) {
+    this.isOfMember = isOfMember;
     this.breach = breach;
   }
 
@@ -74,6 +81,11 @@ final class FencingInvariants {
   void forced(String machine) {
     writers.removeIf(writer -> writer.machine().equals(machine));
     holders.values().forEach(all -> all.removeIf(holder -> holder.machine().equals(machine)));
+  }
+
+  /** Records that a backup was restored, whose state continues at the given revision. */
+  void restored(long revision) {
+    restoredAt = revision;
   }
 
   void starting(String machine, SimulatedContainer container) {
@@ -120,7 +132,9 @@ final class FencingInvariants {
       if ((FenceLabels.isSingleWriter(context.service())
               || FenceLabels.isSingleWriter(other.service()))
           && other.task().scope().equals(context.task().scope())
-          && storage(other).conflictsWith(storage(context))) {
+          && storage(other).conflictsWith(storage(context))
+          && !isWaived(writer, next)
+          && !isWaived(next, writer)) {
         breach.accept(
             ONE_WRITER,
             "task "
@@ -138,5 +152,20 @@ final class FencingInvariants {
 
   private static SharedStorage storage(TaskContext context) {
     return SharedStorage.of(context.task().serviceId(), context.service(), context.task().slot());
+  }
+
+  /**
+   * Checks whether the swarm cannot know of an overlap with a task that has no label, and therefore
+   * no lease. The claim of such a task rests on the stored state and on the word of its node.
+   */
+  private boolean isWaived(Holder unlabelled, Holder other) {
+    return !FenceLabels.isSingleWriter(unlabelled.container().context().service())
+        && (!isOfMember.test(unlabelled.machine(), unlabelled.container())
+            || predatesRestore(unlabelled)
+            || predatesRestore(other));
+  }
+
+  private boolean predatesRestore(Holder holder) {
+    return holder.container().context().task().generation() <= restoredAt;
   }
 }

@@ -68,7 +68,7 @@ public final class Scenarios {
             convergence(),
             ClusterStory.scenario(),
             FencesStory.scenario(),
-            FencesStory.writers(),
+            WritersStory.scenario(),
             TransactionsStory.scenario(),
             CallsStory.scenario(),
             releases(),

@@ -15,6 +15,7 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * only on the runtime's loop. A large simulation has very many tasks, so futures are created lazily
  * or shared, at the cost of many nullable fields.
  */
-final class SimulatedContainer implements Container, TaskLease.Guarded {
+class SimulatedContainer implements Container, TaskLease.Guarded {
   private static final int KILLED = 137;
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -163,6 +164,11 @@ final class SimulatedContainer implements Container, TaskLease.Guarded {
     unhealthy = !healthy;
   }
 
+  /** Checks whether the container belongs to the given runtime. */
+  boolean isOf(SimulatedRuntime other) {
+    return runtime.equals(other);
+  }
+
   TaskContext context() {
     return context;
   }
@@ -222,7 +228,18 @@ final class SimulatedContainer implements Container, TaskLease.Guarded {
     return CompletableFuture.completedFuture(
         new ContainerStatus(
                 "sim-" + task(), 1, null, context.service().task().container().exposedPorts())
-            .withPayloads(TaskFile.versions(context.files())));
+            .withPayloads(TaskFile.versions(context.files()))
+            .withLocalVolumes(localVolumes()));
+  }
+
+  /** Treats each volume of a single writer as local, unless it has a plugin or options. */
+  private @Nullable List<String> localVolumes() {
+    return FenceLabels.isSingleWriter(context.service())
+        ? context.service().task().container().mounts().stream()
+            .filter(mount -> mount.isLocalData() && mount.driverOptions().isEmpty())
+            .map(Mount::target)
+            .toList()
+        : null;
   }
 
   /**

@@ -10,6 +10,7 @@ import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -30,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * complete. This class is not thread-safe, and must be used on the thread of its loop.
  */
 public final class SimulatedRuntime implements Runtime {
+  private static final String VERSION = "swarm4j-simulated";
+
   private final Loop loop;
   private final Chance chance;
   private final Map<String, SimulatedImage> images;
@@ -39,8 +43,8 @@ public final class SimulatedRuntime implements Runtime {
           "simulated",
           new Platform("linux", "amd64"),
           Resources.of(4, 16L << 30),
-          "swarm4j-simulated",
-          Map.of(),
+          VERSION,
+          Map.of(FenceLabels.GUARD, "true"),
           List.of());
   private Duration extraDelay = Duration.ZERO;
   private double failures;
@@ -75,7 +79,15 @@ public final class SimulatedRuntime implements Runtime {
    * with 4 CPUs and 16 GiB of memory.
    */
   public void describeAs(NodeDescription said) {
-    description = said;
+    if (said.engineLabels().containsKey(FenceLabels.GUARD)
+        || !said.engineVersion().equals(VERSION)) {
+      description = said;
+    } else {
+      // Replacing the labels of a simulated engine does not take its guard away.
+      Map<String, String> labels = new TreeMap<>(said.engineLabels());
+      labels.put(FenceLabels.GUARD, "true");
+      description = said.withEngineLabels(labels);
+    }
   }
 
   @Override
@@ -88,8 +100,11 @@ public final class SimulatedRuntime implements Runtime {
     if (closed) {
       throw new UnavailableException("the simulated runtime is closed");
     }
+    SimulatedImage behaviour = behaviour(task.service().task().container().image());
     SimulatedContainer container =
-        new SimulatedContainer(this, task, behaviour(task.service().task().container().image()));
+        FenceLabels.isSingleWriter(task.service())
+            ? new SimulatedWriter(this, task, behaviour)
+            : new SimulatedContainer(this, task, behaviour);
     containers.put(container.task(), container);
     return container;
   }
@@ -292,5 +307,13 @@ public final class SimulatedRuntime implements Runtime {
     if (container != null) {
       container.setCpu(cores);
     }
+  }
+
+  /** Returns the containers of single writers, including those that have ended. */
+  List<SimulatedWriter> writers() {
+    return containers.values().stream()
+        .filter(SimulatedWriter.class::isInstance)
+        .map(SimulatedWriter.class::cast)
+        .toList();
   }
 }

@@ -12,6 +12,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
 import io.swarm4j.volume.internal.SharedStorage;
+import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeHomes;
 import java.util.HashMap;
@@ -144,8 +145,9 @@ final class SlotsReturnToTheirData implements Invariant {
         .filter(Mount::isLocalData)
         .filter(
             mount ->
-                !SharedStorage.isDeclared(state.specOf(task), mount)
-                    && !SharedStorage.isNetworkVolume(mount))
+                SharedStorage.isDeclared(state.specOf(task), mount)
+                    ? mount.driverOptions().isEmpty() && TaskGrants.areStored(state)
+                    : !SharedStorage.isNetworkVolume(mount))
         .map(mount -> String.valueOf(mount.source()).replace("{{.Task.Slot}}", slot.toString()))
         .filter(volume -> !volume.contains("{{"))
         .map(volume -> new Data(task.scope(), state.specOf(task).name(), slot, volume))

@@ -39,7 +39,7 @@ final class Supervision {
   private final @Nullable Commit[] recentCommits = new Commit[REMEMBERED];
   private final Set<TaskId> started = new HashSet<>();
 
-  private final FencingInvariants fencing = new FencingInvariants(this::breach);
+  private final FencingInvariants fencing = new FencingInvariants(this::breach, this::isOfMember);
 
   private final List<Consumer<Commit>> checkers = new ArrayList<>();
   private final List<BiConsumer<String, SimulatedContainer>> startCheckers = new ArrayList<>();
@@ -66,6 +66,7 @@ final class Supervision {
   void restored(View state) {
     newest = state.revision();
     started.clear();
+    fencing.restored(newest);
     convergence = new ConvergenceInvariants(cluster, this::breach);
     invariants.clear();
     invariants.addAll(Invariants.ofCore());
@@ -313,5 +314,12 @@ final class Supervision {
   void failNow(String invariant, String text) {
     breach(invariant, text);
     afterStep();
+  }
+
+  private boolean isOfMember(String name, SimulatedContainer container) {
+    SimulatedMachine machine = cluster.machines().contains(name) ? cluster.machine(name) : null;
+    return machine != null
+        && container.isOf(machine.runtime)
+        && cluster.view().node(machine.id) != null;
   }
 }

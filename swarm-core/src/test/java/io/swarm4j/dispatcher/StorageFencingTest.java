@@ -2,21 +2,28 @@ package io.swarm4j.dispatcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.volume.internal.SingleWriters;
+import io.swarm4j.volume.internal.TaskGrants;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** With a failover time of 20 s, the lease of the silent node's task expires after 11 s. */
 class StorageFencingTest {
@@ -78,5 +85,98 @@ class StorageFencingTest {
     swarm.passSeconds(60);
 
     assertThat(calls).isEmpty();
+  }
+
+  private String mark() {
+    return swarm.store.view().node(task.nodeId()).spec().labels().get(FenceLabels.FENCED);
+  }
+
+  private void register(NodeDescription description, String address, TaskId... tasks) {
+    swarm
+        .connect(task.nodeId())
+        .say(
+            new ToManager.Register(
+                task.nodeId(), description, address, new ToManager.Inventory(List.of(tasks))));
+    swarm.time.settle();
+  }
+
+  private static NodeDescription withRelay(String address) {
+    return NodeDescription.UNKNOWN.withRelay(new NodeDescription.Relay(address, "machine"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.7,     ,                , 10.0.0.7",
+    "127.82.255.1, 10.0.0.7:2379,   , 10.0.0.7",
+    "127.82.255.1, [fd00::7]:2379,  , fd00::7",
+    "127.82.255.1, 10.9.0.7:2379,   10.0.0.7, 10.0.0.7",
+    "127.82.255.1, ,                , ''"
+  })
+  void theCommandGetsTheAdvertisedAddress(
+      String status, String relay, String label, String expected) {
+    NodeDescription description = relay == null ? NodeDescription.UNKNOWN : withRelay(relay);
+    register(
+        label == null
+            ? description
+            : description.withEngineLabels(Map.of(FenceLabels.ADVERTISED, label)),
+        status,
+        task.id());
+
+    swarm.passSeconds(15);
+
+    assertThat(calls.get(0).get(1)).isEqualTo(expected);
+  }
+
+  @Test
+  void aCopyOnAnotherMachineDoesNotDivertTheCommandOfThisOrALaterLeader() {
+    swarm.write(
+        tx -> {
+          SingleWriters.note(tx, task);
+          return task;
+        });
+    register(withRelay("10.0.0.7:2379"), "127.82.255.1", task.id());
+
+    register(withRelay("10.0.0.8:2379"), "127.82.255.1");
+    swarm.passSeconds(15);
+
+    assertThat(calls.get(0).get(1)).isEqualTo("10.0.0.7");
+    assertThat(TaskGrants.address(swarm.store.view(), task)).isEqualTo("10.0.0.7");
+  }
+
+  @Test
+  void theNodeIsMarkedWhileTheCommandRunsAndAfterItsSuccess() {
+    swarm.passSeconds(12);
+    assertThat(mark()).isEqualTo(FenceLabels.PENDING);
+
+    result.complete("exit 3");
+    swarm.time.settle();
+    assertThat(mark()).isNull();
+
+    swarm.passSeconds(2);
+    result.complete("");
+    swarm.time.settle();
+    assertThat(Instant.parse(mark())).isBeforeOrEqualTo(swarm.time.now());
+  }
+
+  @Test
+  void aFenceAtTheFormerLevelRecordsNothing() {
+    swarm.write(tx -> tx.put(tx.cluster().withFeatureLevel(8)));
+    swarm.passSeconds(12);
+
+    result.complete("");
+    swarm.time.settle();
+
+    assertThat(status().state()).isEqualTo(TaskState.ORPHANED);
+    assertThat(mark()).isNull();
+    assertThat(swarm.store.view().cluster().featureLevel()).isEqualTo(8);
+  }
+
+  @Test
+  void theEndOfTheLeadershipCancelsTheCommand() {
+    swarm.passSeconds(12);
+
+    swarm.fencing.end();
+
+    assertThat(result).isCancelled();
   }
 }

@@ -25,7 +25,7 @@ import io.swarm4j.testing.HeldLog;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
-import io.swarm4j.volume.internal.StorageFence;
+import io.swarm4j.volume.internal.StorageFencing;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -43,10 +43,11 @@ final class TestDispatcher {
   final Store store;
   final ControlLoop control;
   final Dispatcher dispatcher;
+  final StorageFencing fencing;
   final Ids ids = new Ids(time.newChance());
   private final ServiceId service = ids.service();
   private int slots;
-  StorageFence fence = arguments -> new CompletableFuture<>();
+  Function<List<String>, CompletableFuture<String>> fence = arguments -> new CompletableFuture<>();
 
   /** Fakes the reachability of other managers, as the replicated log would report it. */
   static final class Managers {
@@ -72,9 +73,10 @@ final class TestDispatcher {
     Loop loop = wrapping.apply(time.newLoop("manager"));
     store = new Store(loop, (Log) log);
     dispatcher = new Dispatcher(store, loop, gate, managers::all);
-    control = new ControlLoop(store, loop, time.newChance(), List.of(dispatcher));
+    fencing = new StorageFencing(loop, arguments -> fence.apply(arguments));
+    control = new ControlLoop(store, loop, time.newChance(), List.of(dispatcher, fencing));
     dispatcher.attach(control);
-    dispatcher.fenceWith(arguments -> fence.fence(arguments));
+    dispatcher.fenceWith(fencing);
     store.open();
     time.settle();
     service(ServiceSpec.of("web", "nginx"));

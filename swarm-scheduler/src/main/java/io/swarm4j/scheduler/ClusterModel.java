@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -284,11 +285,15 @@ final class ClusterModel {
    */
   NodeSelector fill(TaskGroup group, Instant now) {
     expireFailures(group, now);
+    return group.needs.guard() ? fencedNodesLast(group, () -> fill(group)) : fill(group);
+  }
+
+  private NodeSelector fill(TaskGroup group) {
     Rules ofGroup = rulesFor(group);
     if (ofGroup != null) {
       return new RuledFill(this, group, strategy, ofGroup);
     }
-    return inLevels && group.preferences.isEmpty()
+    return inLevels && group.preferences.isEmpty() && !group.avoidsFencedNodes
         ? levelFill.begin(group)
         : new RankedFill(this, group, strategy).begin();
   }
@@ -301,7 +306,26 @@ final class ClusterModel {
    */
   NodeSelector fill(TaskGroup group, int[] slots, int count, Instant now) {
     expireFailures(group, now);
-    return inLevels && group.preferences.isEmpty()
+    return group.needs.guard()
+        ? fencedNodesLast(group, () -> fill(group, slots, count))
+        : fill(group, slots, count);
+  }
+
+  /**
+   * Returns a selector for single writers, which chooses a fenced node only if no other node has
+   * room.
+   */
+  private static NodeSelector fencedNodesLast(TaskGroup group, Supplier<NodeSelector> fill) {
+    return () -> {
+      group.avoidsFencedNodes = true;
+      int slot = fill.get().next();
+      group.avoidsFencedNodes = false;
+      return slot >= 0 ? slot : fill.get().next();
+    };
+  }
+
+  private NodeSelector fill(TaskGroup group, int[] slots, int count) {
+    return inLevels && group.preferences.isEmpty() && !group.avoidsFencedNodes
         ? levelFill.begin(group, slots, count)
         : new RankedFill(this, group, strategy).begin(slots, count);
   }

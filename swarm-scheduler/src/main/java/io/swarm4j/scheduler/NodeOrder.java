@@ -1,5 +1,7 @@
 package io.swarm4j.scheduler;
 
+import io.swarm4j.model.internal.FenceLabels;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +42,9 @@ final class NodeOrder {
    * whether the node can take another task.
    */
   boolean weigh(int slot) {
-    if (!model.checks.hasRoom(group, slot)) {
+    if (!model.checks.hasRoom(group, slot)
+        || (group.avoidsFencedNodes
+            && FenceLabels.isFenced(Objects.requireNonNull(nodes.nodeIn(slot))))) {
       return false;
     }
     if (rules != null) {

@@ -75,6 +75,11 @@ final class TaskGroup {
   final boolean simple;
 
   /**
+   * Whether the current search for a node leaves out the nodes that are cut off from their storage.
+   */
+  boolean avoidsFencedNodes;
+
+  /**
    * The number of tasks of this service and spec version that are waiting for a node or hold
    * resources on a node.
    */

@@ -38,7 +38,7 @@ public final class LabelWarnings {
     add(SERVICE, "", "dns.members scopes.router on-disconnect storage.single-writer");
     add(SERVICE, "", "worker worker.version worker.declaration worker.seen");
     add(NODE, "", "pool reserved.cpus reserved.memory cpu.overcommit drain.timeout");
-    add(NODE, "", "drained-until-restart replaced");
+    add(NODE, "", "drained-until-restart replaced fenced");
   }
 
   private LabelWarnings() {}

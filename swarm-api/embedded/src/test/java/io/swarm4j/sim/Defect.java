@@ -97,7 +97,7 @@ enum Defect {
   },
 
   /** A task starts although another service holds its storage. */
-  IGNORES_A_SINGLE_WRITER(FencesStory.writers(), FencingInvariants.ONE_WRITER) {
+  IGNORES_A_SINGLE_WRITER(WritersStory.scenario(), FencingInvariants.ONE_WRITER) {
     @Override
     List<Reconciler> more() {
       return List.of(

@@ -1,10 +1,13 @@
 package io.swarm4j.process;
 
+import io.swarm4j.agent.internal.MarkedProcesses;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * Encodes a task's process marker as a resource limit. This makes it possible to find processes
@@ -22,9 +25,21 @@ final class LimitMark {
    */
   private static final long LOWEST = 1L << 61;
 
+  private static final Pattern NO_LOCK_LIMIT = Pattern.compile("Max file locks +\\S+ +unlimited");
+
   private final Optional<Path> prlimit =
       Executables.find("prlimit", Path.of("/"), Executables.PATH)
           .filter(any -> ProcFs.residentSetLimit("self").endsWith(" unlimited"));
+
+  /**
+   * Whether the limit on file locks, which Linux ignores too, can be a second mark for the lease
+   * guard.
+   */
+  private final boolean marksLocks =
+      prlimit.isPresent()
+          && NO_LOCK_LIMIT
+              .matcher(MarkedProcesses.read(ProcessHandle.current().pid(), "limits"))
+              .find();
 
   /**
    * Hashes the string that identifies a task's processes to a large decimal number. The number is
@@ -41,6 +56,11 @@ final class LimitMark {
    * Returns an empty list if that limit cannot be set on this machine.
    */
   List<String> words(String mark) {
-    return prlimit.map(file -> List.of("" + file, "--rss=" + of(mark) + ":")).orElse(List.of());
+    List<String> words = new ArrayList<>();
+    prlimit.ifPresent(file -> words.addAll(List.of(file.toString(), "--rss=" + of(mark) + ":")));
+    if (marksLocks) {
+      words.add("--locks=" + of(mark) + ":");
+    }
+    return words;
   }
 }

@@ -33,6 +33,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.process.ProcFs.MarkedProcess;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Callbacks;
@@ -191,18 +192,15 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
     long self = ProcessHandle.current().pid();
     for (Mount mount : spec().mounts()) {
       if (FenceLabels.lists(context.service(), FenceLabels.USED, mount)) {
-        Path source = Path.of(String.valueOf(mount.source()));
-        MountedShares.requireData(
-            mount,
-            self,
-            (mount.isLocalData() ? folder.volumes().resolve(source) : source)
-                .toAbsolutePath()
-                .toString());
+        MountedShares.requireData(mount, self, folderOf(mount));
       }
     }
     boolean required = FenceLabels.isSingleWriter(context.service());
     if (runtime.canGuard()) {
-      guard.arm(MarkedProcesses.withLimit(LimitMark.of(mark)), self, required);
+      guard.arm(
+          MarkedProcesses.ofProcess(LimitMark.of(mark), MarkedProcess.VARIABLE + "=" + mark),
+          self,
+          required);
     } else {
       guard.unavailable("its guard needs Linux with prlimit, setsid, grep and sleep", required);
     }
@@ -244,7 +242,29 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
     TreeSet<Integer> ports = new TreeSet<>(found.ports());
     ports.addAll(spec().exposedPorts());
     return new ContainerStatus(
-        task().toString(), started.pid(), null, List.copyOf(ports), TaskAddresses.routed(context));
+            task().toString(),
+            started.pid(),
+            null,
+            List.copyOf(ports),
+            TaskAddresses.routed(context))
+        .withLocalVolumes(localVolumes());
+  }
+
+  private @Nullable List<String> localVolumes() {
+    long self = ProcessHandle.current().pid();
+    return FenceLabels.isSingleWriter(context.service())
+        ? spec().mounts().stream()
+            .filter(mount -> mount.isLocalData() && MountedShares.isLocal(self, folderOf(mount)))
+            .map(Mount::target)
+            .toList()
+        : null;
+  }
+
+  private String folderOf(Mount mount) {
+    Path source = Path.of(String.valueOf(mount.source()));
+    return (mount.isLocalData() ? folder.volumes().resolve(source) : source)
+        .toAbsolutePath()
+        .toString();
   }
 
   /**

@@ -88,6 +88,7 @@ public final class ProcessRuntime implements Runtime {
   private final Cgroups cgroups;
   private final @Nullable ProcessExtension extension;
   private final NodeDescription description;
+  private final boolean canGuard;
   private final CommandPrefix freshStart = new CommandPrefix();
   private final ProcessTree tree = new ProcessTree();
   private final AtomicBoolean warned = new AtomicBoolean();
@@ -106,6 +107,7 @@ public final class ProcessRuntime implements Runtime {
     this.logFileBytes = builder.logFileBytes;
     this.logFiles = builder.logFiles;
     this.cgroups = Cgroups.detect();
+    this.canGuard = freshStart.setsLimitMark() && LeaseGuard.supportsProcesses();
     this.description =
         Optional.ofNullable(builder.description)
             .orElseGet(() -> HostFacts.describe("swarm4j-process"))
@@ -225,7 +227,7 @@ public final class ProcessRuntime implements Runtime {
   }
 
   boolean canGuard() {
-    return freshStart.setsLimitMark() && LeaseGuard.supportsProcesses();
+    return canGuard;
   }
 
   ProcessImages images() {

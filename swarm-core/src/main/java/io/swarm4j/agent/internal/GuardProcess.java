@@ -10,7 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A detached shell that kills the processes of one task at a deadline. The shell needs neither this
@@ -21,29 +25,67 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 final class GuardProcess {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseGuard.class);
   private static final String NAME = "swarm4j-lease-guard";
   private static final String PATH = "/usr/bin:/bin";
+  private static final Pattern CONTAINER =
+      Pattern.compile("\0" + NAME + "\0cgroup\0([0-9a-f]{64})\0\0([^\0]+)\0");
+
+  /** The id of the main process of a task that has ended. */
+  static final long NO_PROCESS = -1;
 
   /**
-   * The guard's program. The file has the deadline twice, which reveals a torn read. While the main
-   * process is unknown, a start may be under way, so the guard keeps searching for as long as the
-   * starting process lives, up to about an hour.
+   * The guard's program. The file has the deadline twice, which reveals a torn read.
+   *
+   * <p>After the deadline, the guard searches for the task's processes ten times a second. While
+   * the main process is unknown, a start may be under way, so that lasts for as long as the
+   * starting process lives, up to about an hour. If the task has a folder, the search then
+   * continues once a second until the folder and the processes are gone.
    */
   private static final String SCRIPT =
       """
       trap '' HUP INT QUIT TERM USR1 USR2 PIPE ALRM TSTP
-      file=$1 mark=$2 starter=$3
-      shift 3
+      file=$1 mark=$2 variable=$3 folder=$4 starter=$5
+      shift 5
       for group; do echo $$ > "$group" || exit; done
       sleep 0.001 && cd / || exit
       exec 3<&0 2> /dev/null
       echo -1000 > /proc/self/oom_score_adj
       renice -n -20 -p $$ > /dev/null
-      load() { read -r a b c < /proc/self/fd/3 && [ "$a" = "$c" ] && deadline=$a main=$b; }
+      load() { read -r a b c d < /proc/self/fd/3 && [ "$a" = "$d" ] && deadline=$a main=$b birth=$c; }
       strike() {
         while read -r line; do
-          case $line in *conmon-"$mark"*) ;; *"$mark"*) kill -s KILL "$1"; return ;; esac
+          case $line in *conmon-"$mark"*) ;; *"$mark"*) kill -s KILL "$1"; hit=1; return ;; esac
         done < "/proc/$1/$file"
+      }
+      kill_marked() {
+        strike "$main"
+        for found in $(grep -lsF -e "$mark" /proc/[0-9]*/"$file"); do
+          found=${found%/*}
+          strike "${found##*/}"
+        done
+      }
+      add() {
+        for found; do
+          found=${found%/*}
+          found=${found##*/}
+          case "|$all|" in *"|$found|"*) ;; *) all=${all:+$all|}$found hit=1 ;; esac
+        done
+      }
+      kill_relatives() {
+        all= former=
+        if read -r line < "/proc/$main/stat"; then
+          set -- ${line##*") "}
+          [ "${20}" = "$birth" ] && all=$main && kill -s STOP -- "$main" "-$main"
+        elif [ "$main" -gt 0 ]; then
+          all=$main
+        fi
+        add $(grep -lsF -e "$mark" /proc/[0-9]*/"$file"; grep -lsF -e "$variable" /proc/[0-9]*/environ)
+        while [ "$all" != "$former" ]; do
+          former=$all
+          add $(grep -lsE "[)] . ([0-9]+ [0-9]+ )?($all) [^)]*\\$" /proc/[0-9]*/stat)
+        done
+        [ -z "$all" ] || (IFS='|'; kill -s KILL $all)
       }
       load || exit
       {
@@ -56,15 +98,16 @@ final class GuardProcess {
           fi
         done
         rounds=36000
-        while [ $((rounds -= 1)) -gt 0 ]; do
-          strike "$main"
-          for found in $(grep -lsF -e "$mark" /proc/[0-9]*/"$file"); do
-            found=${found%/*}
-            main=${found##*/}
-            strike "$main"
-          done
+        while :; do
+          hit=
+          if [ -n "$variable" ]; then kill_relatives; else kill_marked; fi
+          [ -z "$hit" ] || [ "$main" != 0 ] || main=-1
           [ $rounds -le 10 ] || { [ "$main" = 0 ] && [ -d "/proc/$starter" ]; } || rounds=10
-          sleep 0.1
+          [ -z "$hit" ] || [ -z "$folder" ] || rounds=10
+          if [ $((rounds -= 1)) -gt 0 ]; then sleep 0.1
+          elif [ -d "$folder" ]; then sleep 1
+          else break
+          fi
         done
       } > /dev/null &
       echo $!
@@ -78,14 +121,31 @@ final class GuardProcess {
     this.shell = shell;
   }
 
-  /** Checks whether this machine has the programs and files that the guard uses. */
-  static boolean isSupported() {
-    return Files.isReadable(Path.of("/proc/uptime"))
-        && Stream.of("sh", "setsid", "sleep", "grep")
-            .allMatch(
-                name ->
-                    Stream.of(PATH.split(":"))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, name))));
+  /**
+   * Checks whether a guard works on this machine, by starting one for a task without processes.
+   * This method blocks.
+   *
+   * @param starter as for {@link #start}
+   */
+  static boolean tryOne(long starter) {
+    if (!Files.isReadable(Path.of("/proc/uptime"))
+        || Stream.of(PATH.split(":"))
+            .noneMatch(folder -> Files.isExecutable(Path.of(folder, "grep")))) {
+      return false;
+    }
+    try {
+      GuardProcess trial =
+          start(
+              MarkedProcesses.ofContainer(NAME + "-trial", ""), starter, now() + 6000, NO_PROCESS);
+      boolean works = trial.works();
+      trial.dismiss();
+      trial.detach();
+      return works;
+    } catch (IOException failure) {
+      LOG.info(
+          "this node has no lease guard, because none could be started: {}", failure.getMessage());
+      return false;
+    }
   }
 
   /**
@@ -131,6 +191,8 @@ final class GuardProcess {
                 NAME,
                 task.file(),
                 task.mark(),
+                task.variable(),
+                task.folder(),
                 Long.toString(starter)));
     if (starter != ProcessHandle.current().pid()) {
       rootGroups().forEach(group -> words.add(group.toString()));
@@ -142,7 +204,7 @@ final class GuardProcess {
             : Files.createTempFile(NAME, "");
     RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
     try {
-      write(file, deadline, main);
+      write(file, deadline, main, "0");
       String output =
           Subprocess.run(
                   new ProcessBuilder(words).redirectInput(path.toFile()).redirectErrorStream(true),
@@ -164,13 +226,22 @@ final class GuardProcess {
     }
   }
 
-  void renew(long deadline, long main) throws IOException {
-    write(file, deadline, main);
+  /**
+   * Passes a deadline to the shell.
+   *
+   * @param birth the start time of the main process, which tells it from a later process with its
+   *     id
+   */
+  void renew(long deadline, long main, String birth) throws IOException {
+    write(file, deadline, main, birth);
   }
 
-  private static void write(RandomAccessFile file, long deadline, long main) throws IOException {
+  private static void write(RandomAccessFile file, long deadline, long main, String birth)
+      throws IOException {
     file.seek(0);
-    file.write((deadline + " " + main + " " + deadline + "\n").getBytes(StandardCharsets.US_ASCII));
+    file.write(
+        (deadline + " " + main + " " + birth + " " + deadline + "\n")
+            .getBytes(StandardCharsets.US_ASCII));
   }
 
   /** Checks whether the shell is neither dead nor stopped. */
@@ -181,13 +252,24 @@ final class GuardProcess {
 
   /** Ends the task's other guards, such as the guard of the node's previous process. */
   void dismissOthers(MarkedProcesses task) {
+    shellsOf(task).filter(other -> !other.equals(shell)).forEach(ProcessHandle::destroyForcibly);
+  }
+
+  /** Returns the task's guards, whichever process has started them. */
+  static Stream<ProcessHandle> shellsOf(MarkedProcesses task) {
     String words = String.join("\0", "", NAME, task.file(), task.mark(), "");
-    ProcessHandle.allProcesses()
-        .filter(
-            other ->
-                !other.equals(shell)
-                    && MarkedProcesses.read(other.pid(), "cmdline").contains(words))
-        .forEach(ProcessHandle::destroyForcibly);
+    return ProcessHandle.allProcesses()
+        .filter(each -> MarkedProcesses.read(each.pid(), "cmdline").contains(words));
+  }
+
+  /** Returns the containers that have a guard on this machine. */
+  static List<MarkedProcesses> guardedContainers() {
+    return ProcessHandle.allProcesses()
+        .map(each -> CONTAINER.matcher(MarkedProcesses.read(each.pid(), "cmdline")))
+        .filter(Matcher::find)
+        .map(words -> MarkedProcesses.ofContainer(words.group(1), words.group(2)))
+        .distinct()
+        .toList();
   }
 
   /** Ends the shell without killing the task. */

@@ -33,4 +33,18 @@ public interface LastingContainer extends Container {
    * that the stop has caused as the task's own result.
    */
   void endRecorded();
+
+  /** Checks whether an adopted container belongs to a fenced task. */
+  default boolean isFenced() {
+    return false;
+  }
+
+  /**
+   * Checks whether this machine's running kernel is known to have run an adopted container. Only
+   * then does the container's exit prove that the task has ended, because a copy of the machine's
+   * disk shows the same container as exited.
+   */
+  default boolean ranOnThisKernel() {
+    return false;
+  }
 }

@@ -2,6 +2,7 @@ package io.swarm4j.agent.internal;
 
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Reason;
+import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An instance passes each renewal to a {@link GuardProcess}. One worker thread replaces that
  * process if it fails, and also kills the task at the deadline, so either side is enough. When the
- * worker is interrupted, the process keeps its last deadline. This class is thread-safe.
+ * worker is interrupted, the process keeps its last deadline.
+ *
+ * <p>This class is also the node's answer to the question whether a guarded task may still write.
+ * The task has ended only when {@link #finish} has seen that the kernel has none of its processes.
+ * The guard of a container stays until {@link #dismissAll} is called or the container is removed,
+ * and kills the container if it is started again. This class is thread-safe.
  */
 public final class LeaseGuard {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseGuard.class);
@@ -45,17 +51,47 @@ public final class LeaseGuard {
     this.work = work;
   }
 
-  /** Checks whether this machine can guard the child processes of this JVM. */
+  /**
+   * Checks whether this machine can guard the child processes of this JVM, by trying a guard. This
+   * method blocks.
+   */
   public static boolean supportsProcesses() {
-    return GuardProcess.isSupported();
+    return GuardProcess.tryOne(ProcessHandle.current().pid());
   }
 
-  /** Checks whether this JVM can start a guard outside its own control group. */
-  public static boolean supportsContainers() {
+  /**
+   * Checks whether this JVM can start a guard outside its own control group, by trying one. This
+   * method blocks.
+   *
+   * @param engine the id of the engine's process
+   */
+  public static boolean supportsContainers(long engine) {
     List<Path> groups = GuardProcess.rootGroups();
-    return GuardProcess.isSupported()
-        && !groups.isEmpty()
-        && groups.stream().allMatch(Files::isWritable);
+    return !groups.isEmpty()
+        && groups.stream().allMatch(Files::isWritable)
+        && GuardProcess.tryOne(engine);
+  }
+
+  /** Returns the containers that have a guard on this machine, whichever process has started it. */
+  public static List<MarkedProcesses> guardedContainers() {
+    return GuardProcess.guardedContainers();
+  }
+
+  /** Checks whether a task has a guard on this machine, whichever process has started it. */
+  public static boolean isGuarded(MarkedProcesses task) {
+    return GuardProcess.shellsOf(task).findAny().isPresent();
+  }
+
+  /** Kills the marked processes of a task, and blocks until none is left. */
+  public static void killAll(MarkedProcesses task) throws InterruptedException {
+    while (task.kill()) {
+      Times.sleep(POLL_MILLIS);
+    }
+  }
+
+  /** Ends the guards that any process has started for a task, without killing the task. */
+  public static void dismissAll(MarkedProcesses task) {
+    GuardProcess.shellsOf(task).forEach(ProcessHandle::destroyForcibly);
   }
 
   /** Sets or replaces the task's lease. */
@@ -71,6 +107,23 @@ public final class LeaseGuard {
 
   public boolean hasLease() {
     return lease != null;
+  }
+
+  /** Checks whether a guard has been started for the task, and has not been given up. */
+  public boolean isArmed() {
+    Watch present = watch;
+    return present != null && !present.dismissed;
+  }
+
+  /**
+   * Checks whether the task's main process lives. An exiting process can lose its mark before it
+   * has closed its files.
+   */
+  public boolean hasMainProcess() {
+    return Optional.ofNullable(watch)
+        .map(present -> present.main)
+        .filter(MarkedProcesses::isAlive)
+        .isPresent();
   }
 
   /** Checks whether the task has a lease that has expired, so that it must not start. */
@@ -132,16 +185,27 @@ public final class LeaseGuard {
     Optional.ofNullable(watch).ifPresent(present -> present.started(pid));
   }
 
-  /** Kills the processes of a guarded task, blocks until none is left, and ends the guard. */
+  /**
+   * Kills the processes of a guarded task, and blocks until none is left. The guard then ends,
+   * unless the task can be started again.
+   */
   public void finish() throws InterruptedException {
     Watch present = watch;
-    while (present != null && !present.isDismissed() && present.kill()) {
-      present.awaitDismissal();
+    while (present != null && !present.isOver() && present.kill()) {
+      present.awaitEnd();
     }
-    dismiss();
+    retire();
   }
 
-  /** Ends the guard without killing the task. */
+  /**
+   * Records that the task has no process left. If it can be started again, the guard stays and
+   * kills it then.
+   */
+  public void retire() {
+    Optional.ofNullable(watch).ifPresent(Watch::retire);
+  }
+
+  /** Ends a guard that still supervises its task, without killing the task. */
   public void dismiss() {
     Optional.ofNullable(watch).ifPresent(Watch::dismiss);
   }
@@ -154,8 +218,10 @@ public final class LeaseGuard {
     private volatile @Nullable GuardProcess process;
     private volatile @Nullable ProcessHandle main;
     private volatile long mainPid;
+    private volatile String birth = "0";
+    private volatile boolean dismissed;
     private volatile long deadline = -1;
-    private final CountDownLatch dismissal = new CountDownLatch(1);
+    private final CountDownLatch over = new CountDownLatch(1);
 
     Watch(MarkedProcesses task, long starter, boolean required) {
       this.task = task;
@@ -164,12 +230,24 @@ public final class LeaseGuard {
     }
 
     void started(long pid) {
-      main = ProcessHandle.of(pid).filter(found -> task.includes(pid)).orElse(null);
+      // A host process may have dropped its marks already, but is still a child of this JVM.
+      main =
+          ProcessHandle.of(pid)
+              .filter(
+                  found ->
+                      task.includes(pid)
+                          || (task.hasRelatives()
+                              && found.parent().equals(Optional.of(ProcessHandle.current()))))
+              .orElse(null);
+      birth = main == null ? "0" : MarkedProcesses.birth(pid);
       mainPid = pid;
       renew();
     }
 
     synchronized void renew() {
+      if (isOver()) {
+        return;
+      }
       try {
         // The clock is read first, so that a pause between the two readings shortens the deadline.
         long now = GuardProcess.now();
@@ -180,7 +258,7 @@ public final class LeaseGuard {
               Math.max(0, now + 2 + Objects.requireNonNull(lease).untilKill().toMillis() / 10);
         }
         if (process != null) {
-          process.renew(deadline, mainPid);
+          process.renew(deadline, mainPid, birth);
         }
       } catch (IOException failure) {
         LOG.warn("the guard of task={} keeps its former deadline", name, failure);
@@ -192,8 +270,10 @@ public final class LeaseGuard {
       replace(fresh);
       renew();
       fresh.dismissOthers(task);
-      if (isDismissed()) {
+      if (dismissed) {
         dismiss();
+      } else if (isOver()) {
+        retire();
       }
     }
 
@@ -208,20 +288,20 @@ public final class LeaseGuard {
       process = next;
     }
 
-    boolean isDismissed() {
-      return dismissal.getCount() == 0;
+    boolean isOver() {
+      return over.getCount() == 0;
     }
 
-    /** Waits until the guard is dismissed, or until the next check is due. */
-    void awaitDismissal() throws InterruptedException {
-      var unused = dismissal.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+    /** Waits until the supervision is over, or until the next check is due. */
+    void awaitEnd() throws InterruptedException {
+      var unused = over.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     void supervise() {
       try {
-        while (!isDismissed()) {
+        while (!isOver()) {
           check();
-          awaitDismissal();
+          awaitEnd();
         }
       } catch (InterruptedException closing) {
         replace(null);
@@ -234,12 +314,12 @@ public final class LeaseGuard {
         GuardProcess present = process;
         if (GuardProcess.now() >= deadline) {
           boolean hasStarted = mainPid > 0;
-          if (!kill() && hasStarted && !isDismissed()) {
+          if (!kill() && hasStarted && !isOver()) {
             LOG.warn("task={} was killed by its guard, because its lease has ended", name);
-            dismiss();
+            retire();
             killed.complete(null);
           }
-        } else if (present != null && !present.works() && !isDismissed()) {
+        } else if (present != null && !present.works() && !isOver()) {
           LOG.warn("the guard of task={} has failed, and is replaced", name);
           startProcess();
         }
@@ -251,17 +331,39 @@ public final class LeaseGuard {
       }
     }
 
-    /**
-     * Returns whether a process was left. An exiting process can lose its mark before it has closed
-     * its files.
-     */
+    /** Kills the task, and returns whether a process was left. */
     boolean kill() {
       ProcessHandle known = main;
-      return task.kill() || (known != null && MarkedProcesses.isAlive(known));
+      boolean lives = known != null && MarkedProcesses.isAlive(known);
+      if (known != null && lives && task.hasRelatives()) {
+        List<ProcessHandle> descendants = known.descendants().toList();
+        known.destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
+      }
+      return task.kill() || lives;
+    }
+
+    void retire() {
+      if (task.folder().isEmpty()) {
+        dismiss();
+        return;
+      }
+      synchronized (this) {
+        over.countDown();
+        try {
+          if (process != null) {
+            process.renew(0, GuardProcess.NO_PROCESS, "0");
+          }
+        } catch (IOException failure) {
+          LOG.warn("the guard of task={} keeps its former deadline", name, failure);
+        }
+        replace(null);
+      }
     }
 
     void dismiss() {
-      dismissal.countDown();
+      dismissed = true;
+      over.countDown();
       GuardProcess present;
       synchronized (this) {
         present = process;

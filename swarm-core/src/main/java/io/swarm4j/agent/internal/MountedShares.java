@@ -12,12 +12,48 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Keeps a single writer from starting on the empty mount point of a share that is not mounted. */
+/**
+ * Recognizes network file systems, and keeps a single writer from starting on the empty mount point
+ * of a share that is not mounted.
+ */
 public final class MountedShares {
   private static final Pattern SHARED_TYPE =
       Pattern.compile("nfs4?|cifs|smb3|ceph|fuse\\.(ceph-fuse|glusterfs)|gfs2|ocfs2|lustre|gpfs");
 
+  /** The types of further file systems whose files may be on another machine. */
+  private static final Pattern REMOTE_TYPE =
+      Pattern.compile("fuse(\\.(?!fuse-overlayfs).+)?|9p|virtiofs|beegfs|afs|pvfs2|wekafs");
+
+  private static final int MAX_LINKS = 40;
+
   private MountedShares() {}
+
+  /**
+   * Checks whether a folder is on a file system of this machine alone. This method blocks.
+   *
+   * @param pid the process whose view of the file systems the task gets
+   */
+  public static boolean isLocal(long pid, String folder) {
+    String type = typeOf(resolved(pid, folder), MarkedProcesses.read(pid, "mountinfo"));
+    return !SHARED_TYPE.matcher(type).matches() && !REMOTE_TYPE.matcher(type).matches();
+  }
+
+  /** Follows the symbolic links in a path as the given process sees them. */
+  private static String resolved(long pid, String folder) {
+    Path path = Path.of(folder);
+    for (int names = 1, links = 0; names <= path.getNameCount() && links < MAX_LINKS; names++) {
+      Path start = Path.of("/").resolve(path.subpath(0, names));
+      try {
+        Path target = Files.readSymbolicLink(Path.of("/proc/" + pid + "/root", start.toString()));
+        path = start.resolveSibling(target).resolve(start.relativize(path)).normalize();
+        names = 0;
+        links++;
+      } catch (IOException noLink) {
+        // This part of the path stays as it is.
+      }
+    }
+    return path.toString();
+  }
 
   /**
    * Checks that a folder which the service has used before contains a file, or is on a network file

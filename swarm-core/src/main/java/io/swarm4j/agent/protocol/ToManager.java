@@ -7,6 +7,7 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.FormerTexts;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -107,12 +108,19 @@ public sealed interface ToManager {
    *     down. During an outage of its runtime, the node lists its fenced tasks instead. A task that
    *     may still run has the state {@code NEW} there, which no manager stores
    * @param usage the final resource usage of those tasks
+   * @param closing whether the node is shutting down, as opposed to waiting for its runtime
    */
-  record Unfit(NodeId node, String why, List<TaskReport> ended, List<Sample> usage)
+  record Unfit(NodeId node, String why, List<TaskReport> ended, List<Sample> usage, boolean closing)
       implements ToManager {
     public Unfit {
       ended = ended == null ? List.of() : List.copyOf(ended);
       usage = usage == null ? List.of() : List.copyOf(usage);
+      closing = closing || FormerTexts.isShutdown(why);
+    }
+
+    /** Creates the message as nodes before version 0.9.0 send it. */
+    public Unfit(NodeId node, String why, List<TaskReport> ended, List<Sample> usage) {
+      this(node, why, ended, usage, false);
     }
 
     /** Creates the message without usage samples. */

@@ -2,6 +2,7 @@ package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.ImageUse;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.FormerTexts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,8 +43,19 @@ public sealed interface ToNode {
   /**
    * Rejects a registration, or ends a session that is no longer valid. The node should register
    * again after a delay.
+   *
+   * @param closed whether the leader has stored the report of a node that is shutting down
    */
-  record Refused(String why) implements ToNode {
+  record Refused(String why, boolean closed) implements ToNode {
+    public Refused {
+      closed = closed || FormerTexts.isShutdown(why);
+    }
+
+    /** Creates a rejection that confirms nothing. */
+    public Refused(String why) {
+      this(why, false);
+    }
+
     /**
      * The rejection of a node that is not a member of the swarm. The node was removed, and its
      * tasks are run on other nodes.

@@ -32,6 +32,18 @@ public final class FenceLabels {
   /** The engine label of a node that has a fence command. */
   public static final String COMMAND = "swarm4j.fence-command";
 
+  /** The engine label with the advertised address of a node whose relay has another address. */
+  public static final String ADVERTISED = "swarm4j.advertised-address";
+
+  /**
+   * The label of a node that the fence command has cut off from its storage. The value is the time
+   * of the fence, or {@link #PENDING}. An operator removes the label.
+   */
+  public static final String FENCED = "swarm4j.fenced";
+
+  /** The value of {@link #FENCED} from the start of the fence command until its result is known. */
+  public static final String PENDING = "pending";
+
   /** The first feature level at which all nodes obey the service labels. */
   public static final int LEVEL = 8;
 
@@ -104,10 +116,14 @@ public final class FenceLabels {
     return labelledPolicy(spec) instanceof DisconnectPolicy.Fence fence ? fence : null;
   }
 
-  /** Checks whether a node can stop a fenced task without its JVM, or simulates that. */
+  /** Checks whether a node can stop a fenced task without its JVM. */
   public static boolean hasGuard(NodeDescription node) {
-    String said = node.engineLabels().get(GUARD);
-    return said == null ? node.engineVersion().equals("swarm4j-simulated") : said.equals("true");
+    return "true".equals(node.engineLabels().get(GUARD));
+  }
+
+  /** Checks whether a node may be cut off from its storage. */
+  public static boolean isFenced(Node node) {
+    return node.spec().labels().containsKey(FENCED);
   }
 
   /** Checks whether a node is a manager with a fence command. */

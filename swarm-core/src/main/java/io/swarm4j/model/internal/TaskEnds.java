@@ -10,11 +10,6 @@ import io.swarm4j.model.TaskStatus;
  * FAILED} in both cases.
  */
 public final class TaskEnds {
-  /** The error message of a task that no longer exists on its node after the node has restarted. */
-  public static final String NODE_RESTARTED = "the node was restarted, and what ran is gone";
-
-  /** The error message of an ended task whose container an operator has started again. */
-  public static final String STARTED_AGAIN = "the container was started again at the engine";
 
   /** The reason for the exit of a task that an injected outage has killed. */
   public static final Reason OUTAGE = new Reason.Stopped("stopped by an injected outage");
@@ -45,6 +40,6 @@ public final class TaskEnds {
   public static boolean isStartedAgain(TaskStatus status) {
     return status.state().isTerminal()
         && status.reason() instanceof Reason.NodeLost
-        && status.err().equals(STARTED_AGAIN);
+        && FormerTexts.isStartedAgain(status.err());
   }
 }

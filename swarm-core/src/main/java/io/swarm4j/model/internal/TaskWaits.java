@@ -2,36 +2,18 @@ package io.swarm4j.model.internal;
 
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskState;
 
 /** Classifies the reasons why the scheduler has left a task pending. */
 public final class TaskWaits {
   /** The name of the check that keeps a task pending until the node with its data is back. */
   public static final String HOME = "swarm4j.volume-home";
 
-  /** The start of the error text of a task that waits for another writer of its storage. */
-  public static final String STORAGE = "its storage allows one writer, and belongs to ";
-
-  /** The start of the error text of a task that cannot end before its node has been fenced. */
-  public static final String FENCE = "the fence command must succeed before a takeover from node ";
-
-  /**
-   * The message of a writer of contested storage that was ordered to stop while it still waited.
-   */
-  public static final String NEVER_STARTED = "never started";
-
   private TaskWaits() {}
 
-  /** Returns whether the task is known not to have been told to run. */
-  public static boolean wasNeverReleased(Task task) {
-    return !task.state().isAfter(TaskState.READY)
-        && (task.desiredState() == TaskState.READY
-            || task.status().message().equals(NEVER_STARTED));
-  }
-
-  /** Returns whether the task's status says that it waits for another writer of its storage. */
+  /** Returns whether the task waits for another writer of its storage. */
   public static boolean isWaitingForStorage(Task task) {
-    return task.status().err().startsWith(STORAGE);
+    return task.status().reason() instanceof Reason.AwaitingStorage
+        || FormerTexts.awaitsStorage(task.status());
   }
 
   /**

@@ -70,6 +70,7 @@ public final class SingleWriters {
   public static void forget(Transaction tx, ServiceId service) {
     if (tx.record(id(service)) != null) {
       tx.delete(id(service));
+      LabelledVolumes.forget(tx, service);
     }
   }
 

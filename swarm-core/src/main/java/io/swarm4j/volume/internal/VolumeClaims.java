@@ -11,6 +11,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.model.VolumeId;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
@@ -269,22 +270,48 @@ public final class VolumeClaims {
       return;
     }
     for (VolumeName name : VolumeName.of(task.serviceId(), tx.specOf(task), task.slot())) {
-      if (!name.hasHome(VolumeHomes.isRequired(tx, task))) {
-        forgetHome(tx, name);
-      } else if (name.outlivesTask()) {
+      if (name.isLabelled()) {
+        LabelledVolumes.note(tx, task, name);
+      }
+      if (!name.hasHome(tx, VolumeHomes.isRequired(tx, task))) {
+        // Below the level at which nodes report local volumes, the claim may be the only trace of
+        // the data.
+        if (name.hasDevice() || (name.isLabelled() && TaskGrants.areStored(tx))) {
+          forgetHome(tx, name);
+        }
+      } else if (name.outlivesTask() && (!name.isLabelled() || LabelledVolumes.areReported(task))) {
         record(tx, task, node, name, occasion);
       }
     }
   }
 
   /**
-   * Removes the claim that a slot has from the time before its volume was known to be shared. A
-   * volume without a device keeps its claim, so that the slot returns to its data if the label was
-   * a mistake.
+   * Gives the labelled volumes of a slot their homes when the swarm reaches the feature level for
+   * that. The slot's tasks were free to move until then, so a claim from the time before the label
+   * may point to outdated data. The newest task that has run decides.
    */
+  public static void adoptLabelled(Transaction tx, ServiceId service, SlotKey slot) {
+    Task newest =
+        tx.tasksIn(service, slot).stream()
+            .filter(task -> task.status().container() != null)
+            .max(Comparator.comparingLong(Task::generation))
+            .orElse(null);
+    if (newest == null || !FenceLabels.isSingleWriter(tx.specOf(newest))) {
+      return;
+    }
+    for (VolumeName name : VolumeName.of(service, tx.specOf(newest), slot)) {
+      Volume own = own(tx, name);
+      if (name.isLabelled() && own != null && !own.home().equals(newest.nodeId())) {
+        forgetHome(tx, name);
+      }
+    }
+    record(tx, newest, Occasion.ADOPTED);
+  }
+
+  /** Removes a slot's claim on a volume, and the volume's record if no other slot uses it. */
   private static void forgetHome(Transaction tx, VolumeName name) {
     Volume own = own(tx, name);
-    if (own != null && name.hasDevice()) {
+    if (own != null) {
       List<Claim> others = new ArrayList<>(own.claims());
       others.remove(claim(own, name));
       if (others.isEmpty()) {
@@ -323,7 +350,7 @@ public final class VolumeClaims {
         && slot.number() >= MAX_JOB_SLOTS_WITH_CLAIMS) {
       return;
     }
-    Volume left = away && occasion == Occasion.STARTED && name.hasHome(false) ? data : null;
+    Volume left = away && occasion == Occasion.STARTED && name.hasHome(tx, false) ? data : null;
     List<Claim> claims = new ArrayList<>(here.claims());
     claims.add(
         new Claim(

@@ -104,7 +104,7 @@ public final class VolumeHomes {
     }
     Volume shared = null;
     for (VolumeName name : VolumeName.of(service, spec, slot)) {
-      if (!name.hasHome(required)) {
+      if (!name.hasHome(state, required)) {
         continue;
       }
       Volume own = VolumeClaims.own(state, name);
@@ -169,7 +169,7 @@ public final class VolumeHomes {
     }
     List<String> names =
         VolumeName.of(task.serviceId(), state.specOf(task), task.slot()).stream()
-            .filter(name -> name.hasHome(true))
+            .filter(name -> name.hasHome(state, true))
             .map(VolumeName::source)
             .toList();
     return UnrecordedVolumes.holder(Confinement.whole(state), task.scope(), names);
@@ -242,7 +242,7 @@ public final class VolumeHomes {
     for (VolumeName name : VolumeName.of(task.serviceId(), state.specOf(task), task.slot())) {
       Volume own = VolumeClaims.own(state, name);
       Volume.Claim claim = own == null ? null : VolumeClaims.claim(own, name);
-      if (claim == null || !task.id().equals(claim.movedBy()) || !name.hasHome(false)) {
+      if (claim == null || !task.id().equals(claim.movedBy()) || !name.hasHome(state, false)) {
         continue;
       }
       if (name.hasDevice()) {

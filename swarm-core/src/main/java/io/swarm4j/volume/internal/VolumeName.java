@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.Template;
+import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -53,14 +54,17 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
   /**
    * Checks whether the volume ties its slot to a node. A volume on a network file system does so
    * only if the service requires its home, which keeps an unfenced service from getting a second
-   * writer.
+   * writer. A labelled volume does so only if it {@linkplain LabelledVolumes may be local}.
    */
-  boolean hasHome(boolean required) {
-    return mounts()
-        .noneMatch(
-            mount ->
-                SharedStorage.isDeclared(spec, mount)
-                    || (!required && SharedStorage.isNetworkVolume(mount)));
+  boolean hasHome(State state, boolean required) {
+    return isLabelled()
+        ? TaskGrants.areStored(state) && LabelledVolumes.mayBeLocal(state, this)
+        : required || mounts().noneMatch(SharedStorage::isNetworkVolume);
+  }
+
+  /** Checks whether the label of a single writer lists the volume. */
+  boolean isLabelled() {
+    return mounts().anyMatch(mount -> SharedStorage.isDeclared(spec, mount));
   }
 
   /** Checks whether the volume's options point to a device, a folder or a share. */
@@ -69,7 +73,7 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
         .anyMatch(mount -> mount.driverOptions().getOrDefault("device", "").contains("/"));
   }
 
-  private Stream<Mount> mounts() {
+  Stream<Mount> mounts() {
     return spec.task().container().mounts().stream()
         .filter(mount -> written.equals(mount.source()));
   }

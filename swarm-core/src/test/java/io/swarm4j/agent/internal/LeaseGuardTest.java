@@ -7,6 +7,8 @@ import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.time.internal.Times;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the guard with real processes. The lease is on virtual time, so only the kernel's clock
@@ -51,9 +56,13 @@ class LeaseGuardTest {
 
   /** Arms a guard whose worker does not run, as in a frozen JVM. */
   private LeaseGuard arm(TaskLease under) {
+    return arm(under, new MarkedProcesses("environ", mark, "", ""));
+  }
+
+  private LeaseGuard arm(TaskLease under, MarkedProcesses task) {
     LeaseGuard guard = new LeaseGuard("db.1", work -> workers.add(new Thread(work)));
     guard.runUnder(under);
-    guard.arm(new MarkedProcesses("environ", mark), ProcessHandle.current().pid(), true);
+    guard.arm(task, ProcessHandle.current().pid(), true);
     return guard;
   }
 
@@ -114,5 +123,49 @@ class LeaseGuardTest {
 
     await(() -> shells().isEmpty());
     assertThat(task.isAlive()).isTrue();
+  }
+
+  @Test
+  void theGuardOfAnEndedContainerKillsItAgainUntilItIsRemoved(@TempDir Path engine)
+      throws Exception {
+    Path folder = Files.createDirectory(engine.resolve("container"));
+    LeaseGuard guard = arm(lease, new MarkedProcesses("environ", mark, "", folder.toString()));
+    Process forgotten = start(mark);
+    guard.started(forgotten.pid());
+
+    guard.finish();
+    assertThat(MarkedProcesses.isAlive(forgotten.toHandle())).isFalse();
+
+    assertThat(start(mark).waitFor()).isEqualTo(137);
+    Files.delete(folder);
+    await(() -> shells().isEmpty());
+  }
+
+  /** Each script leaves the process that prints its id with just one sign of its origin. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "exec env -i sh -c \"$0\"",
+        "exec env -i sh -c 'setsid sh -c \"$0\"; :' \"$0\"",
+        "(env -i sh -c \"$0\" &); exec env -i sleep 300",
+        "(setsid sh -c \"$0\" &); exec env -i sleep 300"
+      })
+  void theShellKillsAHostProcessThatHasDroppedItsLimit(String script) throws Exception {
+    LeaseGuard guard = arm(lease, MarkedProcesses.ofProcess(mark, "MARK=" + mark));
+    Process stranger = start("other");
+    ProcessBuilder builder =
+        new ProcessBuilder("setsid", "sh", "-c", script, "echo $$; exec sleep 300");
+    builder.environment().put("MARK", mark);
+    Process task = builder.start();
+    processes.add(task);
+    ProcessHandle writer =
+        ProcessHandle.of(Long.parseLong(task.inputReader().readLine())).orElseThrow();
+    guard.started(task.pid());
+
+    shortenLease();
+
+    assertThat(task.waitFor()).isEqualTo(137);
+    await(() -> !MarkedProcesses.isAlive(writer));
+    assertThat(stranger.isAlive()).isTrue();
   }
 }

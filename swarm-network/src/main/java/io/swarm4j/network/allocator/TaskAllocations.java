@@ -17,6 +17,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.allocator.NetworkRequests.Wish;
 import io.swarm4j.network.ipam.Holdings;
@@ -171,6 +172,9 @@ final class TaskAllocations {
    */
   private TaskStatus pending(Task task) {
     Reason reason = task.status().reason();
+    if (TaskWaits.isWaitingForStorage(task)) {
+      return pending.because(reason, task.status().err());
+    }
     return reason instanceof Reason.InProgress || reason instanceof Reason.Allocation
         ? pending
         : pending.because(reason == null ? Reason.InProgress.of(TaskState.PENDING) : reason, "");

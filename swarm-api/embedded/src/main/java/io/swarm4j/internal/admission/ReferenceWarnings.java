@@ -16,6 +16,7 @@ import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import io.swarm4j.volume.internal.ConcurrentVolumeWriters;
+import io.swarm4j.volume.internal.WriterWarnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,7 @@ public final class ReferenceWarnings {
     if (!writers.isEmpty()) {
       warnings.add(spec.name() + ": " + writers);
     }
+    WriterWarnings.of(state, spec).forEach(warning -> warnings.add(spec.name() + ": " + warning));
     if (spec.isFenced()
         && !FenceLabels.isSingleWriter(spec)
         && !WorkerLabels.isWorker(spec)

@@ -27,7 +27,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.StorageFence;
+import io.swarm4j.volume.internal.StorageClaims;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
 import java.util.Comparator;
@@ -254,7 +254,7 @@ public record NodesApi(Host host) implements Nodes {
                 Orphans.orphanAll(
                     tx, present.id(), "Task belonged to a node that has been deleted");
               } else if (tx.tasksOn(present.id()).stream()
-                  .anyMatch(task -> StorageFence.isRequired(tx, task))) {
+                  .anyMatch(task -> StorageClaims.needsFence(tx, task))) {
                 throw new ConflictException(
                     "node "
                         + node

@@ -5,7 +5,7 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToManager.TaskReport;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
-import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.model.internal.FormerTexts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ final class PreviousRun implements AutoCloseable {
     }
 
     private static boolean isLost(TaskReport task) {
-      return task.status().err().equals(TaskEnds.NODE_RESTARTED);
+      return FormerTexts.endedInRestart(task.status());
     }
 
     private static TaskReport shutDown(TaskReport task) {

@@ -29,6 +29,7 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.ConcurrentVolumeWriters;
+import io.swarm4j.volume.internal.WriterWarnings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -386,6 +387,9 @@ public record Convergences(
     String writers = ConcurrentVolumeWriters.warning(service.spec());
     if (!writers.isEmpty() && (converged || !all.isEmpty())) {
       all.add(new Problem(null, service.name(), TaskState.RUNNING, null, writers));
+    }
+    for (String warning : WriterWarnings.of(view.in(service.scope()), service.spec())) {
+      all.add(new Problem(null, service.name(), TaskState.RUNNING, null, warning));
     }
     return all;
   }

@@ -9,6 +9,7 @@ import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
+import io.swarm4j.volume.internal.StorageClaims;
 import io.swarm4j.volume.internal.VolumeHomes;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,9 +48,12 @@ public final class WaitReasons {
       return "";
     } else if (reason instanceof Reason.CrashLoop loop) {
       return "the tasks before it ended early " + loop.failures() + " times in a row";
+    } else if (reason instanceof Reason.AwaitingStorage waiting) {
+      Task holder = view.task(waiting.holder());
+      return holder != null && awaitsFence(holder) ? holder.status().err() : task.status().err();
     } else if (reason instanceof Reason.AwaitingPredecessor waiting) {
       Task before = view.task(waiting.predecessor());
-      if (before != null && before.status().err().startsWith(TaskWaits.FENCE)) {
+      if (before != null && awaitsFence(before)) {
         return before.status().err();
       } else if (TaskWaits.isWaitingForStorage(task)) {
         return task.status().err();
@@ -106,5 +110,9 @@ public final class WaitReasons {
   /** Returns the error of a task status, or its message if there is no error. */
   static String error(TaskStatus status) {
     return status.err().isEmpty() ? status.message() : status.err();
+  }
+
+  private boolean awaitsFence(Task task) {
+    return task.status().isStopping() && StorageClaims.needsFence(view, task);
   }
 }

@@ -70,6 +70,8 @@ public final class Causes {
       return "the tasks before it ended early " + loop.failures() + " times in a row";
     } else if (reason instanceof Reason.AwaitingPredecessor) {
       return error.isEmpty() ? "the task before it has not ended yet" : "it is " + error;
+    } else if (reason instanceof Reason.AwaitingStorage) {
+      return error.isEmpty() ? "another task may write to its storage" : error;
     } else if (reason instanceof Reason.Waiting waiting) {
       return "it depends on service " + waiting.service();
     }

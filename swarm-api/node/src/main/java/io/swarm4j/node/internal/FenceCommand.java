@@ -1,13 +1,9 @@
 package io.swarm4j.node.internal;
 
 import io.swarm4j.model.internal.Durations;
-import io.swarm4j.orchestrator.Control;
-import io.swarm4j.orchestrator.Reconciler;
-import io.swarm4j.store.Change;
-import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.Subprocess;
-import io.swarm4j.volume.internal.StorageFence;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
@@ -15,23 +11,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the operator's fence command on the leader, each time on a thread of its own. This class is
- * a reconciler only in order to kill the running commands when the leadership ends. It is confined
- * to the manager's loop.
+ * Runs the operator's fence command on the leader, each time on a thread of its own. Cancelling a
+ * result kills its command. This class is thread-safe.
  */
-final class FenceCommand implements StorageFence, Reconciler {
+final class FenceCommand {
   static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Logger LOG = LoggerFactory.getLogger(FenceCommand.class);
 
   private final Path program;
   private final Duration timeout;
   private final Time time;
-  private final List<Thread> running = new ArrayList<>();
 
   FenceCommand(Path program, Duration timeout, Time time) {
     this.program = program;
@@ -39,17 +32,25 @@ final class FenceCommand implements StorageFence, Reconciler {
     this.time = time;
   }
 
-  @Override
-  public CompletionStage<String> fence(List<String> arguments) {
+  /**
+   * Starts the command. The result is empty after a success, and otherwise describes the failure.
+   */
+  CompletableFuture<String> fence(List<String> arguments) {
     List<String> words = new ArrayList<>(List.of(program.toString()));
     words.addAll(arguments);
-    running.removeIf(thread -> !thread.isAlive());
-    return CompletableFuture.supplyAsync(
+    CompletableFuture<String> result = new CompletableFuture<>();
+    return result.completeAsync(
         () -> run(words),
         work -> {
           Thread thread = time.newThreads("swarm-fence-command").newThread(work);
-          running.add(thread);
           thread.start();
+          Callbacks.whenComplete(
+              result,
+              (text, failure) -> {
+                if (result.isCancelled()) {
+                  thread.interrupt();
+                }
+              });
         });
   }
 
@@ -74,16 +75,5 @@ final class FenceCommand implements StorageFence, Reconciler {
           ? "the last attempt did not end within " + Durations.exact(timeout)
           : "the command could not be run, see the leader's log";
     }
-  }
-
-  @Override
-  public void begin(Control control, Transaction tx) {}
-
-  @Override
-  public void reconcile(List<Change> changes, Transaction tx) {}
-
-  @Override
-  public void end() {
-    running.forEach(Thread::interrupt);
   }
 }

@@ -69,6 +69,7 @@ import io.swarm4j.store.internal.DiskFullException;
 import io.swarm4j.store.internal.WorkerDeclarations;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
+import io.swarm4j.volume.internal.StorageFencing;
 import io.swarm4j.write.internal.ReadBarrier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -181,20 +182,25 @@ public final class ManagerPart implements AutoCloseable {
                   new RoleChanges(group::remove),
                   new FailoverSettings(),
                   new RootChange(this::askToRenew)));
+
+      Loop loop = new SwarmClock(group.loops().newLoop(thread));
       if (settings.fenceCommand() != null) {
-        first.add(new FenceCommand(settings.fenceCommand(), FenceCommand.TIMEOUT, settings.time()));
+        FenceCommand command =
+            new FenceCommand(settings.fenceCommand(), FenceCommand.TIMEOUT, settings.time());
+        first.add(new StorageFencing(loop, command::fence));
       }
       assembly =
           resources.own(
               Components.manager(
                   thread,
                   settings.time(),
-                  new SwarmClock(group.loops().newLoop(thread)),
+                  loop,
                   group.log(),
                   network,
                   settings.placement(),
                   first));
       manager = assembly.manager();
+
       rivals = new RivalGroups(group.groupId(), manager.loop());
       reads = new ReadBarrier(manager, this::barrier);
       early = new EarlyCalls(manager, () -> self.equals(group.leader()));

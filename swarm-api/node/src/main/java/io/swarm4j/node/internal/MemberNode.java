@@ -313,6 +313,9 @@ public final class MemberNode implements AutoCloseable {
     if (settings.fenceCommand() != null) {
       labels.put(FenceLabels.COMMAND, "true");
     }
+    if (dataPlane != null && settings.dataAddress() != null) {
+      labels.put(FenceLabels.ADVERTISED, Advertised.address(settings, 0).host());
+    }
     labels.putAll(incarnations.labels());
     NodeDescription all =
         said.withHostname(settings.hostname())

@@ -311,7 +311,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
         return;
       }
       copies.recordMessage(node.node(), incarnation);
-      if (message instanceof ToManager.Unfit unfit && unfit.ended().isEmpty()) {
+      if (message instanceof ToManager.Unfit unfit && !unfit.closing()) {
         manager.loop().execute(this::subscribeWithoutSession);
       }
       if (message instanceof ToManager.Heartbeat && open.size() > MAX_UNBATCHED_SESSIONS) {

@@ -18,7 +18,6 @@ class FenceCommandTest {
   private static String run(String program, Duration timeout, String... arguments) {
     return new FenceCommand(Path.of(program), timeout, new RealTime())
         .fence(List.of(arguments))
-        .toCompletableFuture()
         .join();
   }
 

@@ -18,7 +18,7 @@ final class EngineProcess {
    * recognized by a file that it has opened in its data directory. This method blocks.
    */
   static long find(String dataDirectory) {
-    if (dataDirectory.isEmpty() || !LeaseGuard.supportsContainers()) {
+    if (dataDirectory.isEmpty()) {
       return 0;
     }
     return ProcessHandle.allProcesses()
@@ -26,6 +26,7 @@ final class EngineProcess {
         .filter(pid -> Set.of("dockerd\n", "podman\n").contains(MarkedProcesses.read(pid, "comm")))
         .filter(pid -> sharesNamespace(pid, "pid") && sharesNamespace(pid, "cgroup"))
         .filter(pid -> hasOpenFileIn(pid, dataDirectory))
+        .filter(LeaseGuard::supportsContainers)
         .findFirst()
         .orElse(0);
   }

@@ -172,6 +172,7 @@ public final class EngineWatch implements AutoCloseable {
             "pause",
             "unpause",
             "rename",
+            "update",
             "destroy",
             "create",
             "connect",

@@ -6,6 +6,7 @@ import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UnavailableException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +51,12 @@ public final class Adoption {
    * but does not wait for the removals to finish.
    */
   public Adoption scanContainers() {
+    try {
+      ContainerFence.killForgotten(tools);
+    } catch (InterruptedException closing) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException("the Docker runtime is closing", closing);
+    }
     Set<TaskId> kept = new HashSet<>(managed.tasks());
     for (Container found : server.owned().all()) {
       TaskId task = server.owned().task(found).orElse(null);

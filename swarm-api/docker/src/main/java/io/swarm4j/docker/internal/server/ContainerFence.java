@@ -12,22 +12,159 @@ import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.volume.internal.SharedStorage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Connects a fenced container to its {@link LeaseGuard}, and checks the storage of a single writer.
  * The methods block, and do nothing for a task that is not fenced.
  *
  * @param required whether the task is a single writer, which must not start without a guard
+ * @param adopted whether the container is one of a fenced task that an earlier process of the node
+ *     has started
  */
-record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required) {
+record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, boolean adopted) {
+  private static final Logger LOG = LoggerFactory.getLogger(ContainerFence.class);
+
+  /** Returns the fence of a container from a previous run of the node. */
+  static ContainerFence ofAdopted(
+      ContainerTools tools, LeaseGuard guard, InspectContainerResponse found) {
+    // Only fenced tasks get a token.
+    boolean fenced =
+        Stream.ofNullable(found.getConfig().getEnv())
+            .flatMap(Stream::of)
+            .anyMatch(entry -> entry.startsWith("SWARM_FENCING_TOKEN="));
+    return new ContainerFence(tools, guard, false, fenced);
+  }
+
+  /**
+   * Kills the guarded containers that the engine has forgotten while the node had no process. The
+   * node would otherwise report their tasks as gone.
+   */
+  static void killForgotten(ContainerTools tools) throws InterruptedException {
+    if (tools.description().process() == 0) {
+      return;
+    }
+    for (MarkedProcesses container : LeaseGuard.guardedContainers()) {
+      if (container.folder().startsWith(tools.description().identity().root() + "/")) {
+        try {
+          tools.onEngine().inspect(container.mark());
+        } catch (NotFoundException forgotten) {
+          LeaseGuard.killAll(container);
+          LeaseGuard.dismissAll(container);
+        }
+      }
+    }
+  }
+
+  /** Checks whether the task is fenced, on a node that can guard containers. */
+  boolean isGuarded() {
+    return guard.isArmed() || (adopted && tools.description().process() > 0);
+  }
+
+  /**
+   * Checks whether a guard of the container has outlived the process that started it, and so was
+   * never rebooted.
+   */
+  boolean hasFormerGuard(String container) {
+    return isGuarded() && LeaseGuard.isGuarded(processes(container));
+  }
+
+  /**
+   * Runs {@code ended} as soon as the kernel agrees with the engine that a container has ended.
+   * Processes that are left are killed on a worker thread. For a task without a guard, the engine's
+   * word is enough.
+   */
+  void confirmEnd(String container, Runnable ended) {
+    if (!isGuarded() || !(guard.hasMainProcess() || processes(container).exist())) {
+      guard.retire();
+      ended.run();
+      return;
+    }
+    LOG.warn(
+        "container={} has ended according to the engine, but still has processes, which are killed",
+        container);
+    var unused =
+        tools
+            .work()
+            .call(
+                () -> {
+                  guard.finish();
+                  LeaseGuard.killAll(processes(container));
+                  ended.run();
+                  return true;
+                });
+  }
+
+  /** Ends the guards of a container that has been removed. */
+  void removed(String container) throws InterruptedException {
+    if (isGuarded()) {
+      LeaseGuard.killAll(processes(container));
+      guard.dismiss();
+      LeaseGuard.dismissAll(processes(container));
+    }
+  }
+
+  /**
+   * Returns a container's processes. If this node cannot see the container's folder, the guard
+   * stays while the engine's process lives.
+   */
+  private MarkedProcesses processes(String container) {
+    String root = tools.description().identity().root();
+    return MarkedProcesses.ofContainer(
+        container,
+        Stream.of("containers", "overlay-containers")
+            .map(parent -> Path.of(root, parent, container))
+            .filter(Files::isDirectory)
+            .map(Path::toString)
+            .findFirst()
+            .orElse("/proc/" + tools.description().process()));
+  }
+
+  /**
+   * Returns the targets of the volumes that exist only on this node. Returns null if the task is no
+   * single writer, or if the engine does not answer.
+   */
+  @Nullable List<String> localVolumes(InspectContainerResponse found) {
+    if (!(required || adopted) || tools.description().process() == 0) {
+      return null;
+    }
+    try {
+      return found.getMounts().stream()
+          .filter(
+              mount ->
+                  mount.getName() != null && !mount.getName().isEmpty() && isLocal(mount.getName()))
+          .map(mount -> Objects.requireNonNull(mount.getDestination()).getPath())
+          .sorted()
+          .toList();
+    } catch (RuntimeException unknown) {
+      LOG.warn(
+          "the volumes of container={} could not be checked, and get no home until its next start",
+          found.getId(),
+          unknown);
+      return null;
+    }
+  }
+
+  private boolean isLocal(String name) {
+    InspectVolumeResponse volume = tools.engine().calls().inspectVolumeCmd(name).exec();
+    return "local".equals(volume.getDriver())
+        && (volume.getOptions() == null || !volume.getOptions().containsKey("device"))
+        && MountedShares.isLocal(tools.description().process(), volume.getMountpoint());
+  }
+
   /** Starts the guard of a container. */
   void arm(String container) {
     long engine = tools.description().process();
     if (guard.hasLease() && engine > 0) {
-      guard.arm(MarkedProcesses.ofContainer(container), engine, required);
+      guard.arm(processes(container), engine, required);
     } else if (guard.hasLease()) {
       guard.unavailable("the node does not run as root beside its engine", required);
     }
@@ -38,7 +175,7 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required) 
     if (!guard.hasLease() || tools.description().process() == 0) {
       return;
     }
-    if (MarkedProcesses.ofContainer(container).includes(pid)) {
+    if (processes(container).includes(pid)) {
       guard.started(pid);
     } else if (!MarkedProcesses.read(pid, "cmdline").isEmpty()) { // Otherwise it has exited.
       guard.unavailable("the container's control group is not named after the container", required);

@@ -1,17 +1,22 @@
 package io.swarm4j.docker.internal.server;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.model.RestartPolicy;
+import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.EngineContainers;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.model.internal.FormerTexts;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,8 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Responds to what other clients of the engine do to the container of one task. It reports a pause,
- * undoes a rename, and kills the container if it is started after its task has ended. A restart or
- * the loss of a network is a <em>defect</em>, for which the agent replaces the task.
+ * undoes a rename and the restart policy of a guarded task, and kills the container if it is
+ * started after its task has ended. A restart or the loss of a network is a <em>defect</em>, for
+ * which the agent replaces the task.
  *
  * <p>The guard compares each inspection with the container's {@link ContainerNote} instead of
  * interpreting events, so it also notices what happened while the node had no process or no
@@ -32,12 +38,18 @@ final class ContainerGuard {
   private final TaskId task;
   private final ServerTools server;
   private final ContainerLifecycle lifecycle;
+  private final BooleanSupplier hasLeaseGuard;
   private final CompletableFuture<String> defect = new CompletableFuture<>();
   private @Nullable ContainerNote note;
   private boolean paused;
   private Consumer<Boolean> pauses = now -> {};
 
-  ContainerGuard(TaskId task, ServerTools server, ContainerLifecycle lifecycle) {
+  ContainerGuard(
+      TaskId task,
+      ServerTools server,
+      ContainerLifecycle lifecycle,
+      BooleanSupplier hasLeaseGuard) {
+    this.hasLeaseGuard = hasLeaseGuard;
     this.task = task;
     this.server = server;
     this.lifecycle = lifecycle;
@@ -117,6 +129,16 @@ final class ContainerGuard {
           () -> calls.renameContainerCmd(id).withName(name).exec());
     }
 
+    RestartPolicy policy = found.getHostConfig().getRestartPolicy();
+    if (hasLeaseGuard.getAsBoolean()
+        && policy != null
+        && !Objects.requireNonNullElse(policy.getName(), "").matches("|no")) {
+      // The engine would start the container again after its guard has killed it.
+      repair(
+          found,
+          "is fenced, and loses the restart policy that it was given at the engine",
+          () -> removeRestartPolicy(id));
+    }
     if (!EngineContainers.runs(found)) {
       return;
     }
@@ -132,7 +154,7 @@ final class ContainerGuard {
           found,
           "was started after its task had ended, and is killed",
           () -> server.common().onEngine().kill(id, "SIGKILL"));
-      defect.complete(TaskEnds.STARTED_AGAIN);
+      defect.complete(FormerTexts.STARTED_AGAIN);
     } else {
       defect.complete("the container was restarted at the engine");
     }
@@ -159,5 +181,15 @@ final class ContainerGuard {
               return true;
             },
             () -> true);
+  }
+
+  private void removeRestartPolicy(String id) {
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    body.putObject("RestartPolicy").put("Name", "no");
+    EngineConnection.Answer answer =
+        server.common().engine().post("/containers/" + id + "/update", body);
+    if (answer.status() / 100 != 2) {
+      throw new DockerException(answer.json().path("message").asText(), answer.status());
+    }
   }
 }

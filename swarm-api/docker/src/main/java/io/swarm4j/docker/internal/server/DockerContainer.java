@@ -87,6 +87,7 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
   private final ContainerLifecycle lifecycle;
   private final ContainerGuard guard;
   private final ContainerFence fence;
+  private final boolean ranOnThisKernel;
   private final @Nullable TaskContext context;
   private final AtomicInteger pendingInspections = new AtomicInteger();
   private final EngineHealth health = new EngineHealth();
@@ -154,12 +155,14 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
     this.registry = registry;
     this.context = context;
     this.lifecycle = new ContainerLifecycle(Progress.PULLING);
-    this.guard = new ContainerGuard(task(), server, lifecycle);
     this.fence =
         new ContainerFence(
             tools,
             new LeaseGuard(name, tools.work()),
-            FenceLabels.isSingleWriter(context.service()));
+            FenceLabels.isSingleWriter(context.service()),
+            false);
+    this.guard = new ContainerGuard(task(), server, lifecycle, fence::isGuarded);
+    this.ranOnThisKernel = false;
     exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
   }
 
@@ -171,8 +174,9 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
     this.registry = registry;
     this.context = null;
     this.lifecycle = new ContainerLifecycle(Progress.STARTED);
-    this.guard = new ContainerGuard(task, server, lifecycle);
-    this.fence = new ContainerFence(tools, new LeaseGuard(name, tools.work()), false);
+    this.fence = ContainerFence.ofAdopted(tools, new LeaseGuard(name, tools.work()), found);
+    this.guard = new ContainerGuard(task, server, lifecycle, fence::isGuarded);
+    this.ranOnThisKernel = fence.hasFormerGuard(found.getId());
     guard.adopted(found);
     this.id = found.getId();
     openLog();
@@ -222,13 +226,35 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
                 awaitsUnmount = true;
                 fence.arm(status.id());
                 fence.started(status.id(), status.pid());
-                exit().thenRun(leaseGuard::dismiss);
+                exit()
+                    .thenRun(
+                        leaseGuard::retire); // The task may have ended before the guard was armed.
                 awaitsUnmount = fence.mayMountDisk(status.id());
               },
               tools.work());
-    } else {
-      exit().thenRun(leaseGuard::dismiss);
     }
+  }
+
+  @Override
+  public boolean isFenced() {
+    return fence.adopted();
+  }
+
+  @Override
+  public boolean ranOnThisKernel() {
+    return ranOnThisKernel;
+  }
+
+  /** Reports an end that the engine has shown, once the kernel agrees. */
+  private void ended(Exit exit, boolean deletesFiles) {
+    fence.confirmEnd(
+        containerId(),
+        () -> {
+          if (deletesFiles) {
+            server.cleanup().ended(task());
+          }
+          hasEnded(exit);
+        });
   }
 
   /** Ends the task without the engine, because the kernel shows that its processes are gone. */
@@ -485,7 +511,12 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
             || context.task().attachments().stream()
                 .anyMatch(attachment -> attachment.address().equals(address));
     return new ContainerStatus(
-        found.getId(), pid == null ? 0 : pid, null, List.copyOf(ports), attached ? null : address);
+            found.getId(),
+            pid == null ? 0 : pid,
+            null,
+            List.copyOf(ports),
+            attached ? null : address)
+        .withLocalVolumes(fence.localVolumes(found));
   }
 
   @Override
@@ -572,7 +603,11 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
         .thenCompose(
             found ->
                 found.isPresent() && !(endRecorded && registry.keepsEnded())
-                    ? server.removals().remove(found.get(), task(), containerName()).gone()
+                    ? server
+                        .removals()
+                        .remove(found.get(), task(), containerName())
+                        .gone()
+                        .thenCompose(gone -> onWorker(() -> fence.removed(found.get())))
                     : CompletableFuture.completedFuture(null))
         .thenCompose(gone -> onWorker(() -> registry.removed(this, id)));
   }
@@ -644,8 +679,7 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
     if (code == null || code == KILLED || details.exclusive() || !expected) {
       poll();
     } else if (lifecycle.exit()) {
-      server.cleanup().ended(task());
-      hasEnded(new Exit(code, false, ""));
+      ended(new Exit(code, false, ""), true);
     }
   }
 
@@ -713,10 +747,7 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
       }
       Exit exit = exitOf(found);
       if (lifecycle.exit()) {
-        if (!mayBeStartedAgain(exit)) {
-          server.cleanup().ended(task());
-        }
-        hasEnded(exit);
+        ended(exit, !mayBeStartedAgain(exit));
       }
     } else if (state.getHealth() != null
         && status.equals("running")
@@ -750,8 +781,7 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
    */
   private void gone(@Nullable String which) {
     if (Objects.equals(which, id) && lifecycle.disappear()) {
-      server.cleanup().ended(task());
-      hasEnded(new Exit(KILLED, false, "the container was removed from the engine"));
+      ended(new Exit(KILLED, false, "the container was removed from the engine"), true);
     }
   }
 

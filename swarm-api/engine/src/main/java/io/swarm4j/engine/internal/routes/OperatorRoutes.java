@@ -20,6 +20,7 @@ import io.swarm4j.model.internal.Printable;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import io.swarm4j.volume.internal.VolumeHomes;
+import io.swarm4j.volume.internal.WriterWarnings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,7 @@ public final class OperatorRoutes {
       found.addAll(allocationProblems(view));
       found.addAll(missingData(view));
       found.addAll(UnrecordedVolumes.findings(view));
+      found.addAll(WriterWarnings.findings(view));
     }
     swarm.portProblems().stream().map(PortProblem::toString).forEach(found::add);
     return (repair ? swarm.doctor().repairAsync() : swarm.doctor().checkAsync())

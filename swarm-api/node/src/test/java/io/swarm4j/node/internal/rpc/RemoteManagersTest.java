@@ -2,13 +2,17 @@ package io.swarm4j.node.internal.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.agent.internal.ReplicatedLink;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
+import io.swarm4j.agent.protocol.ToManager.TaskReport;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.TestNodes;
 import io.swarm4j.node.internal.config.HostPort;
@@ -19,12 +23,16 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.NetworkDelta;
 import io.swarm4j.node.internal.rpc.NodeProtocol.JoinRequest;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.time.Ids;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
@@ -148,5 +156,46 @@ class RemoteManagersTest {
     nodes.worker(manager, "w2");
 
     assertThat(deltas.take().puts()).isNotEmpty();
+  }
+
+  @Test
+  void aNodeThatWaitsForASilentManagerTurnsToTheLeader() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      KnownManagers known =
+          new KnownManagers(
+              List.of("127.0.0.1:" + silent.getLocalPort(), manager.address()), news -> {});
+      RemoteManagers remote =
+          new RemoteManagers(
+              nodes.own(new ManagerClient(NodeTls.client(() -> own, time), loops, "x")),
+              known,
+              time.newChance(),
+              news -> {});
+      CountDownLatch closed = new CountDownLatch(1);
+      ReplicatedLink link = (ReplicatedLink) remote.connect(said -> {}, closed::countDown);
+      link.send(register);
+
+      link.seekOtherLeader();
+
+      closed.await();
+      assertThat(known.all().get(0)).isEqualTo(HostPort.parse(manager.address()));
+    }
+  }
+
+  @Test
+  void aNodeWithFencedTasksAndWithoutItsEngineGetsTheNetworkState() throws InterruptedException {
+    TaskReport fenced =
+        new TaskReport(
+            new Ids(time.newChance()).task(), TaskStatus.of(TaskState.NEW, time.now(), ""));
+
+    Supplier<SslContext> tls = NodeTls.client(() -> own, time);
+    firstOfSession(over(tls));
+    TestNodes.awaitState(manager, own.identity().node(), NodeState.DISCONNECTED);
+    deltas.clear();
+
+    try (Managers.Link link = over(tls).connect(said -> {}, () -> {})) {
+      link.send(new ToManager.Unfit(own.identity().node(), "no engine", List.of(fenced)));
+
+      assertThat(deltas.take().restart()).isTrue();
+    }
   }
 }

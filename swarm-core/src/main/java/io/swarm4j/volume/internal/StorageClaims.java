@@ -1,0 +1,118 @@
+package io.swarm4j.volume.internal;
+
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The leader's answer to the question whether a task may still write to its storage.
+ *
+ * <p>A task may write from the order to run until it has terminated. A fenced task terminates only
+ * when its node reports that, or when its lease has expired and any fence command has succeeded.
+ * The swarm gives up other tasks on a node that is down, although they may still run. Such a task
+ * leaves a {@link Claim}, which lasts until the node reports the task's end or is removed.
+ *
+ * <p>This class is stateless.
+ */
+public final class StorageClaims {
+  private static final InternalRecords RECORDS =
+      new InternalRecords(StoredRecord.RESERVED + "storage-claim");
+  private static final String SEPARATOR = "\0";
+
+  /**
+   * The storage of a task that the swarm has orphaned or deleted while its node was down.
+   *
+   * @param name the task's name, such as {@code import.1}
+   */
+  public record Claim(TaskId task, NodeId node, String scope, String name, SharedStorage storage) {
+    private static Claim of(StoredRecord record) {
+      List<String> fields = List.of(InternalRecords.text(record).split(SEPARATOR, -1));
+      return new Claim(
+          TaskId.parse(record.name()),
+          NodeId.parse(fields.get(0)),
+          fields.get(1),
+          fields.get(2),
+          new SharedStorage(fields.subList(3, fields.size()), List.of()));
+    }
+
+    private String text() {
+      return String.join(
+          SEPARATOR, node.toString(), scope, name, String.join(SEPARATOR, storage.written()));
+    }
+  }
+
+  private StorageClaims() {}
+
+  /** Checks whether a stored task has been ordered to run, and is not known to have ended. */
+  public static boolean mayWrite(State state, Task task) {
+    return !task.state().isTerminal() && !TaskGrants.wasNeverReleased(state, task);
+  }
+
+  /**
+   * Checks whether a task is a single writer that has been given to a node, and may write there.
+   */
+  public static boolean isSingleWriterOnNode(State state, Task task) {
+    return isOnNode(task)
+        && FenceLabels.isSingleWriter(state.specOf(task))
+        && mayWrite(state, task);
+  }
+
+  /** Checks whether the end of a task's lease is not enough to let its successor start. */
+  public static boolean needsFence(State state, Task task) {
+    return isSingleWriterOnNode(state, task)
+        && state.nodes().stream().anyMatch(FenceLabels::hasCommand);
+  }
+
+  private static boolean isOnNode(Task task) {
+    return task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED);
+  }
+
+  /**
+   * Keeps the claim of a task that is about to be orphaned or deleted without a report from its
+   * node.
+   */
+  public static void keep(Transaction tx, Task task) {
+    NodeId node = task.nodeId();
+    if (node != null
+        && tx.node(node) != null
+        && isOnNode(task)
+        && TaskGrants.areStored(tx)
+        && mayWrite(tx, task)) {
+      SharedStorage storage = SharedStorage.of(tx, task);
+      if (!storage.written().isEmpty()) {
+        RECORDS.put(
+            tx,
+            task.id(),
+            new Claim(task.id(), node, task.scope(), tx.nameOf(task), storage).text());
+      }
+    }
+  }
+
+  /** Returns the claims of the tasks that the swarm has given up. */
+  public static List<Claim> kept(State state) {
+    return RECORDS.all(state).stream().map(Claim::of).toList();
+  }
+
+  /** Ends the kept claims of those tasks on a node that are known to have ended. */
+  public static void release(Transaction tx, NodeId node, Predicate<TaskId> hasEnded) {
+    for (StoredRecord record : List.copyOf(RECORDS.all(tx))) {
+      if (hasEnded.test(TaskId.parse(record.name())) && Claim.of(record).node().equals(node)) {
+        tx.delete(record.id());
+      }
+    }
+  }
+
+  /** Ends the kept claims of all nodes that have been removed, also by a recovery. */
+  public static void releaseRemovedNodes(Transaction tx) {
+    kept(tx).stream()
+        .filter(claim -> tx.node(claim.node()) == null)
+        .forEach(claim -> RECORDS.delete(tx, claim.task()));
+  }
+}

@@ -1,0 +1,200 @@
+package io.swarm4j.volume.internal;
+
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.FormerTexts;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers what leaders have granted to a task, as far as the task and its service no longer show
+ * it. Few tasks need such a record, which is deleted when the task ends.
+ *
+ * <p>Below feature level {@value FormerTexts#TYPED_LEVEL}, nothing is recorded, and the answers
+ * come from the task's status and the service's history. This class is stateless.
+ */
+public final class TaskGrants {
+  private static final InternalRecords RECORDS =
+      new InternalRecords(StoredRecord.RESERVED + "task-grant");
+
+  /**
+   * The stored facts about one task.
+   *
+   * @param withheld whether the task was ordered to stop before it had been ordered to run
+   * @param stopGrace the longest stop grace period that the task's node may have received
+   * @param address the address of the machine that runs the task, or null if its node still has
+   *     that address
+   */
+  private record Grant(boolean withheld, Duration stopGrace, @Nullable String address) {
+    static final Grant NONE = new Grant(false, Duration.ZERO, null);
+
+    static Grant parse(String text) {
+      String[] lines = text.split("\n", -1);
+      return new Grant(
+          Boolean.parseBoolean(lines[0]),
+          Duration.parse(lines[1]),
+          lines.length > 2 ? lines[2] : null);
+    }
+
+    String text() {
+      return withheld + "\n" + stopGrace + (address == null ? "" : "\n" + address);
+    }
+  }
+
+  private TaskGrants() {}
+
+  /** Checks whether the swarm's feature level allows typed states of storage and fences. */
+  public static boolean areStored(State state) {
+    return state.cluster().featureLevel() >= FormerTexts.TYPED_LEVEL;
+  }
+
+  /** Checks whether a change has raised the swarm to the level at which typed states are stored. */
+  public static boolean beginsToStore(Change change) {
+    return change.before() instanceof Cluster before
+        && change.after() instanceof Cluster after
+        && before.featureLevel() < FormerTexts.TYPED_LEVEL
+        && after.featureLevel() >= FormerTexts.TYPED_LEVEL;
+  }
+
+  /** Checks whether the task is known not to have been ordered to run. */
+  public static boolean wasNeverReleased(State state, Task task) {
+    if (task.state().isAfter(TaskState.READY)) {
+      return false;
+    } else if (task.isDesiredAlive()) {
+      return task.desiredState() == TaskState.READY;
+    }
+    return areStored(state)
+        ? of(state, task).withheld()
+        : FormerTexts.wasNeverStarted(task.status());
+  }
+
+  /** Records that a task which was never ordered to run is now ordered to stop. */
+  public static void withhold(Transaction tx, Task task) {
+    update(tx, task, grant -> new Grant(true, grant.stopGrace(), grant.address()));
+  }
+
+  /**
+   * Returns the longest stop grace period that the node of a fenced task may be using. The order to
+   * stop carries the period of the service's current spec, which a later update can shorten again.
+   */
+  public static Duration longestStopGrace(State state, Task task) {
+    Duration current = state.stopGraceOf(task);
+    return task.isDesiredAlive()
+        ? current
+        : longer(
+            current,
+            areStored(state) ? of(state, task).stopGrace() : longestInHistory(state, task));
+  }
+
+  private static Duration longestInHistory(State state, Task task) {
+    Service service = state.service(task.serviceId());
+    return service == null
+        ? Duration.ZERO
+        : service.history().stream()
+            .filter(revision -> revision.version() > task.specVersion())
+            .map(revision -> stopGrace(revision.spec()))
+            .reduce(Duration.ZERO, TaskGrants::longer);
+  }
+
+  private static Duration stopGrace(ServiceSpec spec) {
+    return spec.task().container().effectiveStopGrace();
+  }
+
+  private static Duration longer(Duration one, Duration other) {
+    return Collections.max(List.of(one, other));
+  }
+
+  private static void keepStopGrace(Transaction tx, Task task, Duration grace) {
+    if (task.holdsNode()
+        && !task.isDesiredAlive()
+        && tx.specOf(task).isFenced()
+        && grace.compareTo(tx.specOf(task).task().container().effectiveStopGrace()) > 0) {
+      update(
+          tx,
+          task,
+          grant -> new Grant(grant.withheld(), longer(grant.stopGrace(), grace), grant.address()));
+    }
+  }
+
+  /** Returns the address that {@link #setAddress} has recorded for a task, or null. */
+  public static @Nullable String address(State state, Task task) {
+    return of(state, task).address();
+  }
+
+  /**
+   * Records the address of the machine that runs a task. Null stands for the address of its node.
+   */
+  public static void setAddress(Transaction tx, Task task, @Nullable String address) {
+    update(tx, task, grant -> new Grant(grant.withheld(), grant.stopGrace(), address));
+  }
+
+  /**
+   * Records what the given changes would make the swarm forget, and deletes the records of ended
+   * tasks.
+   */
+  public static void follow(List<Change> changes, Transaction tx) {
+    boolean any = !RECORDS.all(tx).isEmpty();
+    for (Change change : changes) {
+      if (change.latest() instanceof Task task) {
+        if (any && (change.after() == null || task.state().isTerminal())) {
+          RECORDS.delete(tx, task.id());
+        }
+      } else if (change.before() instanceof Service before
+          && change.after() instanceof Service after) {
+        if (stopGrace(after.spec()).compareTo(stopGrace(before.spec())) < 0) {
+          tx.tasksOf(after.id()).forEach(task -> keepStopGrace(tx, task, stopGrace(before.spec())));
+          any = true;
+        }
+      } else if (beginsToStore(change)) {
+        tx.tasks().stream()
+            .filter(task -> task.holdsNode() && !task.isDesiredAlive())
+            .toList()
+            .forEach(task -> convert(tx, task));
+      }
+    }
+  }
+
+  private static void convert(Transaction tx, Task task) {
+    if (FormerTexts.wasNeverStarted(task.status())) {
+      withhold(tx, task);
+    }
+    keepStopGrace(tx, task, longestInHistory(tx, task));
+  }
+
+  /** Deletes the records of tasks whose end the previous leader has not followed. */
+  public static void tidy(Transaction tx) {
+    for (StoredRecord record : List.copyOf(RECORDS.all(tx))) {
+      Task task = tx.task(TaskId.parse(record.name()));
+      if (task == null || task.state().isTerminal()) {
+        tx.delete(record.id());
+      }
+    }
+  }
+
+  private static Grant of(State state, Task task) {
+    String text = RECORDS.get(state, task.id());
+    return text == null ? Grant.NONE : Grant.parse(text);
+  }
+
+  private static void update(Transaction tx, Task task, UnaryOperator<Grant> change) {
+    if (areStored(tx)) {
+      Grant grant = change.apply(of(tx, task));
+      if (grant.equals(Grant.NONE)) {
+        RECORDS.delete(tx, task.id());
+      } else {
+        RECORDS.put(tx, task.id(), grant.text());
+      }
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package io.swarm4j.volume.internal;
+
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeLabels;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.State;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Words the warnings about single writers and fenced nodes for deployments, explanations and the
+ * doctor.
+ */
+public final class WriterWarnings {
+  private WriterWarnings() {}
+
+  /** Returns the warnings for a spec, which do not include the name of the service. */
+  public static List<String> of(State state, ServiceSpec spec) {
+    if (!FenceLabels.isSingleWriter(spec)) {
+      return List.of();
+    }
+    List<String> warnings = new ArrayList<>();
+    Service service = state.serviceNamed(spec.name());
+    for (String volume :
+        LabelledVolumes.possiblyLocal(state, service == null ? null : service.id(), spec)) {
+      warnings.add(
+          "the label "
+              + FenceLabels.SINGLE_WRITER
+              + " names the volume "
+              + volume
+              + ", whose data stays on one node unless you have created that volume on shared storage; to let another node take over, mount a share"
+              + (TaskGrants.areStored(state)
+                  ? ""
+                  : ", and to keep the task with its data, run swarm4j finish-upgrade"));
+    }
+    String guard = ofGuards(state, spec);
+    if (!guard.isEmpty()) {
+      warnings.add(guard);
+    }
+    return warnings;
+  }
+
+  /**
+   * Returns a warning if a single writer has nodes that its constraints allow, but none with a
+   * guard.
+   */
+  private static String ofGuards(State state, ServiceSpec spec) {
+    var constraints = spec.task().placement().constraints();
+    List<Node> allowed =
+        Confinement.whole(state).nodes().stream()
+            .filter(
+                node ->
+                    NodeLabels.admits(node, constraints)
+                        && constraints.stream().allMatch(each -> each.matches(node)))
+            .toList();
+    return allowed.isEmpty()
+            || allowed.stream().anyMatch(node -> FenceLabels.hasGuard(node.description()))
+        ? ""
+        : "no node can run the single writer, because it needs a lease guard, and a task from before the label keeps running without a fence; run a node as root beside its engine, or remove the label "
+            + FenceLabels.SINGLE_WRITER;
+  }
+
+  /**
+   * Returns the doctor's findings, which are the fenced nodes and the single writers that no node
+   * can run.
+   */
+  public static List<String> findings(State state) {
+    List<String> found = new ArrayList<>();
+    for (Node node : state.nodes()) {
+      String mark = node.spec().labels().get(FenceLabels.FENCED);
+      if (mark != null) {
+        found.add(
+            "node "
+                + node.hostname()
+                + (mark.equals(FenceLabels.PENDING)
+                    ? " may be fenced, because the fence command has started for it"
+                    : " was fenced at " + mark)
+                + "; give it access to the storage again, and then run docker node update --label-rm "
+                + FenceLabels.FENCED
+                + " "
+                + node.hostname());
+      }
+    }
+    for (Service service : state.services()) {
+      String guard =
+          !service.isRemoved() && FenceLabels.isSingleWriter(service.spec())
+              ? ofGuards(state, service.spec())
+              : "";
+      if (!guard.isEmpty()) {
+        found.add("service " + service.qualifiedName() + ": " + guard);
+      }
+    }
+    return found.stream().sorted().toList();
+  }
+}
