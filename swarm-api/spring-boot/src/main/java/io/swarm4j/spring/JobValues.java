@@ -2,6 +2,7 @@ package io.swarm4j.spring;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -23,8 +24,12 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.format.Parser;
+import org.springframework.format.annotation.NumberFormat;
+import org.springframework.format.number.NumberFormatAnnotationFormatterFactory;
 import org.springframework.format.support.FormattingConversionService;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.NumberUtils;
 
 /**
  * Converts between the texts of a call and the values of a {@link Job} method. It uses Spring
@@ -50,6 +55,7 @@ final class JobValues {
     // Later converters take precedence, so a @DateTimeFormat still applies to a Date.
     service.addConverter(String.class, Date.class, JobValues::readDate);
     ApplicationConversionService.configure(service);
+    service.addFormatterForFieldAnnotation(new NumberFormats());
     return service;
   }
 
@@ -58,6 +64,21 @@ final class JobValues {
     return text.matches("[+-]?\\d{4,}-\\d\\d-\\d\\dT.*")
         ? Date.from(Instant.parse(text))
         : new Date(text);
+  }
+
+  /**
+   * Returns the text of {@link Date#toString} if it reads back as the same instant, because members
+   * of 0.8.0 and earlier cannot read ISO 8601 into a {@code Date}. That text names its zone, so it
+   * means the same on every member.
+   */
+  private static String writeDate(Date date) {
+    String iso = Instant.ofEpochMilli(date.getTime()).toString();
+    try {
+      String text = date.toString();
+      return readDate(text).getTime() == date.getTime() ? text : iso;
+    } catch (IllegalArgumentException unreadable) {
+      return iso;
+    }
   }
 
   static boolean canRead(TypeDescriptor type) {
@@ -87,7 +108,7 @@ final class JobValues {
       return withIsoDates(optional.orElse(null), declared.getGeneric());
     } else if (value instanceof Date date
         && (date.getClass() == Date.class || declared.toClass() == Date.class)) {
-      return Instant.ofEpochMilli(date.getTime()).toString();
+      return writeDate(date);
     }
     return value != null && LOCALIZED.contains(value.getClass()) ? value.toString() : value;
   }
@@ -139,5 +160,23 @@ final class JobValues {
             // The compiler declares the toString method of a record as final.
             || (type.isRecord() && Modifier.isFinal(text.getModifiers()))
             || (KotlinDetector.isKotlinType(type) && ClassUtils.hasMethod(type, "component1")));
+  }
+
+  /**
+   * Applies {@link NumberFormat}, but reads a plain decimal such as {@code 12.50} alike in every
+   * locale. Results and older callers use that form, which a German format would read as 1250.
+   */
+  private static final class NumberFormats extends NumberFormatAnnotationFormatterFactory {
+    @Override
+    public Parser<Number> getParser(NumberFormat annotation, Class<?> type) {
+      Parser<Number> format = super.getParser(annotation, type);
+      if (type != BigDecimal.class && type != Double.class && type != Float.class) {
+        return format;
+      }
+      return (text, locale) ->
+          text.trim().matches("[+-]?\\d*\\.\\d+([eE][+-]?\\d+)?")
+              ? NumberUtils.parseNumber(text, type.asSubclass(Number.class))
+              : format.parse(text, locale);
+    }
   }
 }

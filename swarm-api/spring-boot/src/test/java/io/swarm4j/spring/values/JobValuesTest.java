@@ -187,6 +187,34 @@ class JobValuesTest {
     assertThat(send("semicolons", "1,2")).isEqualTo(List.of(1L, 2L));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"de | 1234.50", "de | 1.234,50", "fr | 1234.50", "en | 1,234.50"})
+  void aNumberFormatDoesNotChangeAPlainDecimal(String language, String text) {
+    Locale.setDefault(Locale.forLanguageTag(language));
+
+    assertThat(send("amount", text)).isEqualTo(new BigDecimal("1234.50"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UTC, 2023-11-14T22:13:20Z, Tue Nov 14 22:13:20 UTC 2023",
+    "America/New_York, 2023-11-14T22:13:20Z, Tue Nov 14 17:13:20 EST 2023",
+    "UTC, 2023-11-14T22:13:20.123Z, 2023-11-14T22:13:20.123Z",
+    "Europe/Berlin, 2023-11-14T22:13:20Z, 2023-11-14T22:13:20Z",
+    // China's CST would be read as the Central Standard Time of America.
+    "Asia/Shanghai, 2023-11-14T22:13:20Z, 2023-11-14T22:13:20Z"
+  })
+  void aDateKeepsTheTextThatOlderMembersReadUnlessThatTextIsLossy(
+      String zone, Instant instant, String text) {
+    TimeZone.setDefault(TimeZone.getTimeZone(zone));
+    types.answer = Date.from(instant);
+
+    assertThat(call("legacyDate", Map.of("value", text))).isEqualTo(text);
+    assertThat(types.received).isEqualTo(types.answer);
+  }
+
   @Test
   void anOmittedOptionalIsEmpty() {
     call("optional", Map.of());
@@ -314,6 +342,7 @@ class JobValuesTest {
   @MethodSource("results")
   void onlyLocalizedDatesAndTimesDifferFromTheTextsOfSpringBoot(
       String job, String anyText, Function<Random, Object> values) {
+    TimeZone.setDefault(TimeZone.getTimeZone("Europe/Berlin"));
     types.answer = values.apply(new Random(1));
     boolean localized =
         Set.of(

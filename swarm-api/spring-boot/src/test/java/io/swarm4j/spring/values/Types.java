@@ -254,6 +254,11 @@ class Types {
   }
 
   @Job(parameters = "value")
+  void amount(@NumberFormat(pattern = "#,##0.00") BigDecimal value) {
+    exchange(value);
+  }
+
+  @Job(parameters = "value")
   void percent(@NumberFormat(style = NumberFormat.Style.PERCENT) BigDecimal value) {
     exchange(value);
   }
