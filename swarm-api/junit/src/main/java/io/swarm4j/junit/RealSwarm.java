@@ -298,6 +298,10 @@ final class RealSwarm implements AutoCloseable {
     }
   }
 
+  boolean injectsFaults() {
+    return faults != null;
+  }
+
   List<Faults.Active> activeFaults() {
     return faults == null ? List.of() : faults.active();
   }

@@ -251,26 +251,47 @@ final class SharedSwarm implements AutoCloseable {
 
   /**
    * Runs a dynamic test in a turn within that of its factory. The test waits for the recovery from
-   * faults only, because dynamic tests are often steps that continue each other's changes.
+   * faults only, because dynamic tests are often steps that continue each other's changes. Without
+   * fault injection, the test needs no turn and can run beside other dynamic tests.
    */
   void runDynamic(ExtensionContext test, InvocationInterceptor.Invocation<Void> code)
       throws Throwable {
+    if (!swarm.injectsFaults()) {
+      runAndEnd(test, () -> swarm.requireIntact(test), code);
+      return;
+    }
     Turn turn = enter(test, Kind.TEST);
     try {
-      try {
-        testHasRun = false;
-        prepare(test, swarm.faultEvents() != handledFaultEvents);
-        code.proceed();
-      } catch (Throwable failure) {
-        Throwable reported = explain(failure, test, true);
-        Closeables.undoAfter(reported, () -> endFaultsOf(test));
-        throw reported;
-      }
-      swarm.endTest(test, scopes.faultsOf(test.getUniqueId())::contains);
+      testHasRun = false;
+      runAndEnd(test, () -> prepare(test, swarm.faultEvents() != handledFaultEvents), code);
     } finally {
       testHasRun = true;
       scopes.leave(turn);
     }
+  }
+
+  private void runAndEnd(
+      ExtensionContext dynamic, Runnable preparation, InvocationInterceptor.Invocation<Void> code)
+      throws Throwable {
+    try {
+      preparation.run();
+      code.proceed();
+    } catch (Throwable failure) {
+      Throwable reported = explain(failure, dynamic, true);
+      Closeables.undoAfter(reported, () -> endFaultsOf(dynamic));
+      throw reported;
+    }
+    List<Faults.Active> open = scopes.faultsOf(dynamic.getUniqueId());
+    if (!open.isEmpty()) {
+      // The next step of a scenario may rely on the fault, and could pass without it.
+      StackFile.print(
+          List.of(
+              "the dynamic test '"
+                  + dynamic.getDisplayName()
+                  + "' has left a fault open, and that fault ends now; close it in the test, or"
+                  + " begin it in the @TestFactory method if later dynamic tests need it"));
+    }
+    swarm.endTest(dynamic, open::contains);
   }
 
   /**

@@ -1,11 +1,17 @@
 package io.swarm4j.junit;
 
 import static io.swarm4j.junit.SwarmTest.Kind.IN_JVM;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
 import io.swarm4j.internal.TrackedFaults;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -274,14 +284,42 @@ class FaultScopesTest {
   }
 
   @Test
-  void aDynamicTestWaitsForTheRecoveryAndGetsItsOwnReport() {
-    assertThat(FrameworksTest.run(false, InDynamicTests.class))
+  @ResourceLock(Resources.SYSTEM_ERR)
+  void aDynamicTestWaitsForTheRecoveryAndGetsItsOwnReportOrAWarning() {
+    PrintStream former = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    List<Throwable> failures;
+    System.setErr(new PrintStream(printed, true, UTF_8));
+    try {
+      failures = FrameworksTest.run(false, InDynamicTests.class);
+    } finally {
+      System.setErr(former);
+    }
+
+    assertThat(printed.toString(UTF_8)).contains("the dynamic test 'a' has left a fault open");
+    assertThat(failures)
         .singleElement()
         .satisfies(
             failure ->
                 assertThat(failure.getSuppressed()[0])
                     .hasMessageContaining("begins: outage of scopes_b")
                     .hasMessageEndingWith("scenarios-2"));
+  }
+
+  @SwarmTest(kind = IN_JVM, workers = 0)
+  @Execution(ExecutionMode.CONCURRENT)
+  static final class ConcurrentClients {
+    @TestFactory
+    Stream<DynamicTest> clients() {
+      CyclicBarrier both = new CyclicBarrier(2);
+      return Stream.of("a", "b")
+          .map(name -> DynamicTest.dynamicTest(name, () -> both.await(1, TimeUnit.MINUTES)));
+    }
+  }
+
+  @Test
+  void dynamicTestsWithoutFaultInjectionRunInParallel() {
+    assertThat(FrameworksTest.run(true, ConcurrentClients.class)).isEmpty();
   }
 
   @Test
