@@ -53,6 +53,7 @@ module io.swarm4j.core {
       io.swarm4j.node,
       io.swarm4j.process,
       io.swarm4j.programs,
+      io.swarm4j.raft,
       io.swarm4j.scheduler,
       io.swarm4j.server,
       io.swarm4j.spring;
@@ -65,7 +66,8 @@ module io.swarm4j.core {
       io.swarm4j.scheduler;
   exports io.swarm4j.security.internal to
       io.swarm4j.engine,
-      io.swarm4j.node;
+      io.swarm4j.node,
+      io.swarm4j.raft;
   exports io.swarm4j.sim.internal to
       io.swarm4j;
   exports io.swarm4j.store.codec to

@@ -43,7 +43,7 @@ record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
             .clientAuth(ClientAuth.REQUIRE);
     try {
       return provider == SslProvider.JDK
-          ? builder.protocols("TLSv1.3").sessionTimeout(WITHOUT_TICKETS.toSeconds()).build()
+          ? builder.sessionTimeout(WITHOUT_TICKETS.toSeconds()).build()
           : new FullHandshakes(builder.build());
     } catch (SSLException unfit) {
       throw new IllegalStateException("TLS cannot be set up for the managers' log", unfit);

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.security.Certificates;
+import io.swarm4j.security.internal.JdkTls;
 import io.swarm4j.security.internal.PrivateKeys;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.text.internal.TextFile;
@@ -62,7 +64,10 @@ public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthor
     warnUnlessValid(certificate, chain.get(0));
     try {
       SslContextBuilder builder =
-          SslContextBuilder.forServer(own, chain).protocols("TLSv1.3", "TLSv1.2");
+          SslContextBuilder.forServer(own, chain)
+              .sslProvider(SslProvider.JDK)
+              .sslContextProvider(JdkTls.provider())
+              .protocols("TLSv1.3", "TLSv1.2");
       if (clientAuthority != null) {
         builder.trustManager(read(clientAuthority, Certificates::parse)).clientAuth(clients);
       }

@@ -37,6 +37,7 @@ import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.ClusterSecret;
 import io.swarm4j.node.internal.pki.NodeTls;
+import io.swarm4j.node.internal.pki.TlsTrial;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
 import io.swarm4j.node.internal.rpc.MeetClient;
 import io.swarm4j.node.internal.rpc.MeetService;
@@ -176,6 +177,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
             : Advertised.address(settled, listen.port()).toString();
     file = new FormationFile(settings.directory());
     temporaryCredentials = Bootstrap.trial(settings).credentials();
+    // A single member that knows its own address opens no connection.
+    if (members.majority() > 1 || advertised == null) {
+      TlsTrial.require(temporaryCredentials);
+    }
     secrets.stream()
         .flatMap(each -> ClusterSecret.warning(each).stream())
         .forEach(warning -> LOG.warn("the cluster's secret {}", warning));

@@ -24,6 +24,7 @@ import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.membership.ManagerGroup;
 import io.swarm4j.node.internal.membership.ManagerLoss;
 import io.swarm4j.node.internal.pki.OwnCredentials;
+import io.swarm4j.node.internal.pki.TlsTrial;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.seal.UnlockKey;
@@ -148,6 +149,7 @@ final class NodeOperations {
         Operation.JOIN,
         transition -> {
           JoinToken parsed = JoinToken.parse(token);
+          TlsTrial.require(Bootstrap.trial(configuredSettings).credentials());
           List<HostPort> addresses = managers.stream().map(HostPort::parse).toList();
           AddressSelection places = named.settle(managers);
           NodeSettings chosen = settingsAt(places);

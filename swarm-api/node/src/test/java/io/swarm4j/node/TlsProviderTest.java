@@ -2,11 +2,17 @@ package io.swarm4j.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
+import io.swarm4j.testing.Surroundings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Provider;
+import java.security.Security;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.logging.Level;
@@ -16,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the choice of the TLS implementation. A system property makes it, so each case has a JVM.
@@ -66,6 +74,68 @@ class TlsProviderTest {
             "refused: the system property swarm4j.tls.provider is 'openssl'; set it to jdk or");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "jdk.tls.client.protocols=TLSv1.2 jdk.tls.server.protocols=TLSv1.2 https.protocols=TLSv1.2"
+            + " jdk.tls.client.cipherSuites=TLS_RSA_WITH_AES_128_CBC_SHA"
+            + " jdk.tls.server.cipherSuites=TLS_RSA_WITH_AES_128_CBC_SHA"
+            + " jdk.tls.namedGroups=secp256r1 jdk.tls.server.enableSessionTicketExtension=false",
+        "provider=org.conscrypt.OpenSSLProvider",
+        "provider=org.bouncycastle.jce.provider.BouncyCastleProvider",
+        "jdk.tls.client.protocols=TLSv1.2 swarm4j.tls.provider=boringssl"
+      })
+  void membersWriteWithTheApplicationsTlsSettings(String settings) throws Exception {
+    Surroundings.require(
+        !settings.contains("conscrypt") || System.getProperty("os.arch").matches("amd64|x86_64"),
+        "a processor for which Conscrypt has a native library");
+
+    assertThat(OwnJvm.run(Members.class, root, properties(settings))).contains("3 nodes with");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "disabled=TLSv1.3",
+        "disabled=TLS_CHACHA20_POLY1305_SHA256,TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384",
+        "jdk.tls.client.SignatureSchemes=rsa_pss_rsae_sha256"
+      })
+  void policyThatForbidsWhatNodesNeedIsAnErrorAtTheStart(String setting) throws Exception {
+    assertThat(OwnJvm.run(ForbiddenTls.class, root, properties(setting)))
+        .contains(
+            "member: this JVM does not allow the TLS that nodes need",
+            "join: this JVM does not allow the TLS that nodes need",
+            setting.substring(setting.indexOf('=')),
+            "a manager without peers works");
+  }
+
+  private static String[] properties(String settings) {
+    return Stream.of(settings.split(" ")).map(each -> "-D" + each).toArray(String[]::new);
+  }
+
+  static final class ForbiddenTls {
+    public static void main(String[] args) {
+      Optional.ofNullable(System.getProperty("disabled"))
+          .ifPresent(value -> Security.setProperty("jdk.tls.disabledAlgorithms", value));
+      try (TestCluster cluster = new TestCluster(Path.of(args[0]), 3)) {
+        cluster.start(0);
+      } catch (SwarmException refused) {
+        System.out.println("member: " + refused.getMessage());
+      }
+      try (SwarmNode manager =
+              SwarmNode.builder(Path.of(args[0], "m")).listen("127.0.0.1:0").start();
+          SwarmNode worker =
+              SwarmNode.builder(Path.of(args[0], "w")).listen("127.0.0.1:0").start()) {
+        manager.init();
+        manager.swarm().secrets().list();
+        System.out.println("a manager without peers works");
+        worker.join(manager.joinToken(NodeRole.WORKER), manager.address());
+      } catch (SwarmException refused) {
+        System.out.println("join: " + refused.getMessage());
+      }
+    }
+  }
+
   static final class SingleNode {
     public static void main(String[] args) {
       try {
@@ -80,7 +150,12 @@ class TlsProviderTest {
     /** The JDK reports each completed handshake to this logger. */
     private static final Logger SECURITY_EVENTS = Logger.getLogger("jdk.event.security");
 
-    public static void main(String[] args) {
+    public static void main(String[] args) throws ReflectiveOperationException {
+      String provider = System.getProperty("provider");
+      if (provider != null) {
+        Security.insertProviderAt(
+            Class.forName(provider).asSubclass(Provider.class).getConstructor().newInstance(), 1);
+      }
       Set<String> suites = new ConcurrentSkipListSet<>();
       SECURITY_EVENTS.setLevel(Level.FINE);
       SECURITY_EVENTS.setFilter(
@@ -95,6 +170,11 @@ class TlsProviderTest {
           });
       try (TestCluster cluster = new TestCluster(Path.of(args[0]), 3)) {
         List<SwarmNode> all = cluster.startAll();
+        all.forEach(
+            each ->
+                each.swarm()
+                    .services()
+                    .create(ServiceSpec.of("s" + all.indexOf(each), "idle").withReplicas(0)));
         int nodes = all.get(2).swarm().nodes().list().size();
         System.out.println(nodes + " nodes with " + TlsProvider.available());
         System.out.println("cipher suites " + suites);

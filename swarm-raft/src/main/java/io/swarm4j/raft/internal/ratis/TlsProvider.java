@@ -1,6 +1,8 @@
 package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.security.internal.JdkTls;
+import java.security.Provider;
 import java.util.List;
 import java.util.Locale;
 import org.apache.ratis.grpc.GrpcTlsConfig;
@@ -11,8 +13,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 
 /**
- * Selects the TLS implementation for connections between nodes. The choice must be explicit,
- * because by default the Ratis server works only with its bundled BoringSSL library.
+ * Chooses the provider, the protocol and the cipher suites of every connection between nodes. Each
+ * choice is explicit, because the JVM's defaults belong to the application, and because by default
+ * the Ratis server works only with its bundled BoringSSL library.
  */
 public final class TlsProvider {
 
@@ -27,34 +30,52 @@ public final class TlsProvider {
   private static final List<String> JDK_CIPHERS =
       List.of("TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
 
-  private TlsProvider() {}
-
-  /** Sets the provider and the cipher suites for a connection that carries heartbeats. */
-  public static SslContextBuilder configure(SslContextBuilder builder) {
-    SslProvider provider = available();
-    GrpcSslContexts.configure(builder, provider);
-    return provider == SslProvider.JDK
-        ? builder.ciphers(JDK_CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
-        : builder;
-  }
+  /** AES-GCM is about ten times faster than ChaCha20 once the JVM has optimized it. */
+  private static final List<String> JDK_CIPHERS_FOR_THROUGHPUT =
+      List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
   /**
-   * Sets the provider for a connection that carries the traffic of tasks. Such a connection prefers
-   * AES-GCM, which is about ten times faster than ChaCha20 once the JVM has optimized it.
+   * The only protocol. {@code PeerAuthenticator} prevents resumed sessions only in this version.
    */
-  public static SslContextBuilder configureForThroughput(SslContextBuilder builder) {
-    return GrpcSslContexts.configure(builder, available());
+  private static final String PROTOCOL = "TLSv1.3";
+
+  private TlsProvider() {}
+
+  /** Configures a connection that carries heartbeats. */
+  public static SslContextBuilder configure(SslContextBuilder builder) {
+    return configure(builder, JDK_CIPHERS);
   }
 
-  /** Sets the provider and the cipher suites for the connections that Ratis opens. */
+  /** Configures a connection that carries the traffic of tasks. */
+  public static SslContextBuilder configureForThroughput(SslContextBuilder builder) {
+    return configure(builder, JDK_CIPHERS_FOR_THROUGHPUT);
+  }
+
+  private static SslContextBuilder configure(SslContextBuilder builder, List<String> jdkCiphers) {
+    SslProvider provider = available();
+    Provider jdk = JdkTls.provider();
+    if (provider != SslProvider.JDK || jdk == null) {
+      // Another provider keeps gRPC's suites. Conscrypt selects no certificate if it gets only
+      // ours.
+      return GrpcSslContexts.configure(builder, provider).protocols(PROTOCOL);
+    }
+    return GrpcSslContexts.configure(builder, jdk)
+        .protocols(PROTOCOL)
+        .ciphers(jdkCiphers, SupportedCipherSuiteFilter.INSTANCE);
+  }
+
+  /** Configures the connections that Ratis opens. */
   public static GrpcTlsConfig.Builder configure(GrpcTlsConfig.Builder builder) {
     SslProvider provider = available();
-    builder.setSslProvider(provider);
-    return provider == SslProvider.JDK
-        ? builder
-            .setCipherSuites(JDK_CIPHERS)
-            .setCipherSuiteFilter(SupportedCipherSuiteFilter.INSTANCE)
-        : builder;
+    builder.setSslProvider(provider).setProtocols(PROTOCOL);
+    Provider jdk = provider == SslProvider.JDK ? JdkTls.provider() : null;
+    if (jdk == null) {
+      return builder;
+    }
+    return builder
+        .setJsseProviderName(jdk.getName())
+        .setCipherSuites(JDK_CIPHERS)
+        .setCipherSuiteFilter(SupportedCipherSuiteFilter.INSTANCE);
   }
 
   /**

@@ -11,6 +11,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.internal.pki.ApiAuthority;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.security.internal.JdkTls;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
@@ -71,6 +72,7 @@ public final class IssuedTls extends X509ExtendedKeyManager implements X509Trust
     try {
       return SslContextBuilder.forServer(tls)
           .sslProvider(SslProvider.JDK)
+          .sslContextProvider(JdkTls.provider())
           .protocols("TLSv1.3", "TLSv1.2")
           .trustManager(tls)
           .clientAuth(clients)

@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 public final class NodeTls {
 
   private static final String ALIAS = "node";
-  private static final String TLS = "TLSv1.3";
 
   private NodeTls() {}
 
@@ -126,7 +125,7 @@ public final class NodeTls {
 
   private static SslContext build(SslContextBuilder builder, X509ExtendedTrustManager trust) {
     try {
-      return builder.protocols(TLS).trustManager(trust).build();
+      return builder.trustManager(trust).build();
     } catch (SSLException unfit) {
       throw new SwarmException("TLS cannot be set up", unfit);
     }

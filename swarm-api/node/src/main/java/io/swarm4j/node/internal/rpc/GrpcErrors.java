@@ -11,6 +11,9 @@ import io.swarm4j.node.internal.pki.WrongNodeException;
 import io.swarm4j.time.internal.Failures;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +91,11 @@ public final class GrpcErrors {
             each);
       }
     }
+    SSLException handshake = handshakeFailure(cause);
+    if (handshake != null) {
+      return new UnavailableException(
+          "manager " + peer + " is unreachable: " + describe(handshake), handshake);
+    }
     // The remaining lines contain only Netty's debugging details.
     String why = text.lines().findFirst().orElse(text);
     String detail = cause == null ? null : root(cause).getMessage();
@@ -95,6 +103,24 @@ public final class GrpcErrors {
       why += " (" + detail + ")";
     }
     return new UnavailableException("manager " + peer + " is unreachable: " + why, orNew(cause));
+  }
+
+  /** Returns the failure of the TLS handshake among the causes, or null if there is none. */
+  static @Nullable SSLException handshakeFailure(@Nullable Throwable cause) {
+    for (Throwable each = cause; each != null; each = each.getCause()) {
+      // Netty adds the failure to the exception about the closed connection.
+      for (Throwable candidate :
+          Stream.concat(Stream.of(each), Stream.of(each.getSuppressed())).toList()) {
+        if (candidate instanceof SSLHandshakeException handshake) {
+          return handshake;
+        }
+      }
+    }
+    return null;
+  }
+
+  static String describe(SSLException handshake) {
+    return "the TLS handshake failed (" + handshake.getMessage() + ")";
   }
 
   /**

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -153,6 +154,10 @@ public final class MeetClient implements AutoCloseable {
     }
     if (GrpcErrors.isUntrustedOrPlaintext(cause)) {
       return "it does not speak TLS; check the port";
+    }
+    SSLException handshake = GrpcErrors.handshakeFailure(cause);
+    if (handshake != null) {
+      return GrpcErrors.describe(handshake);
     }
     while (cause.getCause() != null) {
       cause = cause.getCause();
