@@ -5,6 +5,7 @@ import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.time.internal.ThreadStarts;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
@@ -37,6 +38,7 @@ public final class BlockingWork implements Executor, AutoCloseable {
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long JOIN_MILLIS = 2_000;
 
+  private final String name;
   private final ThreadFactory threads;
   private final Loop loop;
   private final ReentrantLock lock = new ReentrantLock();
@@ -44,6 +46,10 @@ public final class BlockingWork implements Executor, AutoCloseable {
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private final Set<Thread> workers = new LinkedHashSet<>();
   private final Set<Thread> idle = new LinkedHashSet<>();
+
+  /** The number of workers that the JVM could not start. A timer retries while it is positive. */
+  private int missingWorkers;
+
   private boolean finishing;
   private boolean closed;
 
@@ -51,15 +57,17 @@ public final class BlockingWork implements Executor, AutoCloseable {
    * Creates an executor, which starts no thread until work is submitted.
    *
    * @param name the name of the worker threads
-   * @param loop the loop that runs the timers for time limits
+   * @param loop the loop that runs the timers for time limits and retries
    */
   public BlockingWork(Time time, String name, Loop loop) {
+    this.name = name;
     this.threads = time.newThreads(name);
     this.loop = loop;
   }
 
   /**
-   * Runs {@code work} on an idle or new worker thread.
+   * Runs {@code work} on an idle or new worker thread. If the JVM cannot start a thread, the work
+   * waits until it can.
    *
    * @throws RejectedExecutionException if {@link #close} or {@link #finish} has been called
    */
@@ -73,10 +81,32 @@ public final class BlockingWork implements Executor, AutoCloseable {
       waiting.add(work);
       if (idle.size() >= waiting.size()) {
         arrived.signal();
-      } else {
-        Thread worker = threads.newThread(this::serve);
-        workers.add(worker);
-        worker.start();
+      } else if (missingWorkers > 0) {
+        missingWorkers++;
+      } else if (!startWorker()) {
+        missingWorkers = 1;
+        LOG.warn("the JVM cannot start a thread for {}; the work waits until it can", name);
+        loop.schedule(ThreadStarts.RETRY, this::startMissingWorkers);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean startWorker() {
+    Thread worker = threads.newThread(this::serve);
+    return ThreadStarts.tryStart(worker) && workers.add(worker);
+  }
+
+  private void startMissingWorkers() {
+    lock.lock();
+    try {
+      missingWorkers = Math.min(missingWorkers, waiting.size());
+      while (missingWorkers > 0 && startWorker()) {
+        missingWorkers--;
+      }
+      if (missingWorkers > 0) {
+        loop.schedule(ThreadStarts.RETRY, this::startMissingWorkers);
       }
     } finally {
       lock.unlock();

@@ -6,6 +6,7 @@ import io.swarm4j.store.file.HistoryRoom;
 import io.swarm4j.store.internal.DirectorySync;
 import io.swarm4j.store.internal.LocalFiles;
 import io.swarm4j.store.seal.Seal;
+import io.swarm4j.time.internal.ThreadStarts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -234,12 +235,15 @@ final class RaftSnapshots implements AutoCloseable {
       return;
     }
     if (isDue()) {
-      writing = true;
-      bytesSince = 0;
-      threads.newThread(() -> write(replica, onTaken)).start();
-    } else if (compactFrom != null && hasCome(compactFrom)) {
+      // If the JVM has no thread, the next entry tries again.
+      if (ThreadStarts.tryStart(threads.newThread(() -> write(replica, onTaken)))) {
+        writing = true;
+        bytesSince = 0;
+      }
+    } else if (compactFrom != null
+        && hasCome(compactFrom)
+        && ThreadStarts.tryStart(threads.newThread(onTaken))) {
       compactFrom = null;
-      threads.newThread(onTaken).start();
     }
   }
 

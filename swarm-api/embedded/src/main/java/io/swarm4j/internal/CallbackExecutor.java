@@ -41,6 +41,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private long taken;
   private int serving;
+
+  /** The serving threads that have yet to run, for example because the JVM cannot start them. */
+  private int starting;
+
   private boolean watched;
   private boolean closed;
 
@@ -75,6 +79,18 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     } else {
       accept(threads, call);
     }
+  }
+
+  /**
+   * Returns a future that completes when all callbacks that are waiting now have begun. This starts
+   * no thread if none is waiting.
+   */
+  public synchronized CompletableFuture<@Nullable Void> progress() {
+    CompletableFuture<@Nullable Void> reached = new CompletableFuture<>();
+    if (threads == null || waiting.isEmpty() || !accept(threads, () -> reached.complete(null))) {
+      reached.complete(null);
+    }
+    return reached;
   }
 
   /**
@@ -138,11 +154,15 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   }
 
   private void begin(BlockingWork work) {
-    serving++;
     work.execute(this::serve);
+    serving++;
+    starting++;
   }
 
   private void serve() {
+    synchronized (this) {
+      starting--;
+    }
     for (Runnable end = next(); end != null; end = next()) {
       try {
         end.run();
@@ -169,10 +189,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private synchronized void check(BlockingWork work, long seen) {
     watched = !waiting.isEmpty() && !closed;
     if (watched) {
-      if (taken == seen) {
+      watch(work, taken);
+      if (taken == seen && starting == 0) {
         begin(work);
       }
-      watch(work, taken);
     }
   }
 

@@ -3,6 +3,7 @@ package io.swarm4j.internal;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.RealThread;
+import io.swarm4j.time.internal.ThreadStarts;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +37,13 @@ public final class Uninterruptibly {
     }
     ThreadFactory threads = time.newThreads(own + "end");
     if (RealThread.isCurrentOf(time, own)) {
-      threads.newThread(() -> logFailureOf(work)).start();
+      ThreadStarts.startOrWait(threads.newThread(() -> logFailureOf(work)), time);
       return;
     }
     AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     Thread thread = threads.newThread(work);
     thread.setUncaughtExceptionHandler((ended, thrown) -> failure.set(thrown));
-    thread.start();
+    ThreadStarts.startOrWait(thread, time);
     boolean interrupted = false;
     while (thread.isAlive()) {
       try {

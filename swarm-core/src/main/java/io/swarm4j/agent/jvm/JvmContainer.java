@@ -33,6 +33,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.ThreadStarts;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -320,6 +321,8 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   @Override
   protected void forceToEnd() {
     ending(LiveTask::kill);
+    // A lease must also end in a JVM that cannot start a thread.
+    loop().schedule(ThreadStarts.RETRY, () -> ending(LiveTask::interruptUnlessTearingDown));
   }
 
   private void ending(Consumer<LiveTask> step) {

@@ -24,6 +24,7 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -96,6 +97,7 @@ final class LiveTask implements JvmTask, StopState {
   private boolean stopping;
   private boolean awaitsStop;
   private boolean finished;
+  private volatile boolean tearingDown;
 
   /**
    * Creates a task that has not been started yet.
@@ -141,7 +143,13 @@ final class LiveTask implements JvmTask, StopState {
    */
   CompletableFuture<@Nullable Void> start(JvmImage code) {
     synchronized (lock) {
-      main = spawn(() -> setOutcome(run(code)));
+      try {
+        main = threads.spawn(() -> setOutcome(run(code)));
+      } catch (OutOfMemoryError noThread) {
+        setOutcome(
+            new Exit(
+                1, false, "the JVM cannot start a thread for the task: " + noThread.getMessage()));
+      }
     }
     return listeners.serving();
   }
@@ -187,6 +195,7 @@ final class LiveTask implements JvmTask, StopState {
   }
 
   private void tearDown(Exit exit) {
+    tearingDown = true;
     try {
       stdio.closeInput();
       teardown.run(this::lingers);
@@ -228,11 +237,16 @@ final class LiveTask implements JvmTask, StopState {
       if (hooks.isEmpty()) {
         wakeMain();
       } else {
-        teardown.startCleanup(
-            () -> {
-              hooks.forEach(Runnable::run);
-              wakeMain();
-            });
+        try {
+          teardown.startCleanup(
+              () -> {
+                hooks.forEach(Runnable::run);
+                wakeMain();
+              });
+        } catch (OutOfMemoryError noThread) {
+          teardown.postpone(() -> hooks.forEach(Runnable::run));
+          wakeMain();
+        }
       }
     }
   }
@@ -264,6 +278,13 @@ final class LiveTask implements JvmTask, StopState {
     synchronized (lock) {
       teardown.kill();
       setOutcome(new Exit(KILLED, false, ""));
+    }
+  }
+
+  /** Interrupts the threads of a killed task whose teardown has not got a thread of its own. */
+  void interruptUnlessTearingDown() {
+    if (!tearingDown) {
+      teardown.interruptSpawned(new HashSet<>());
     }
   }
 

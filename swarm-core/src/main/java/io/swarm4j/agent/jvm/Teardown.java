@@ -3,6 +3,8 @@ package io.swarm4j.agent.jvm;
 import io.swarm4j.agent.jvm.TaskThreads.Snapshot;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.time.internal.RealThread;
+import io.swarm4j.time.internal.ThreadStarts;
 import java.lang.management.ThreadInfo;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +57,7 @@ final class Teardown {
   private final Set<Thread> cleaners = new HashSet<>();
 
   private volatile boolean killed;
+  private volatile @Nullable Runnable postponed;
   private boolean hooksTaken;
 
   Teardown(String task, Time time, TaskThreads threads, OwnedResources resources) {
@@ -80,6 +83,11 @@ final class Teardown {
     return taken;
   }
 
+  /** Makes the teardown begin with cleanup code for which the JVM had no thread. */
+  void postpone(Runnable work) {
+    postponed = work;
+  }
+
   /**
    * Runs cleanup code on a new thread that belongs to the task, and returns that thread. Cleanup
    * code needs its own thread because it may block, like any other code of the task.
@@ -89,6 +97,34 @@ final class Teardown {
       Thread thread = threads.spawn(work);
       cleaners.add(thread);
       return thread;
+    }
+  }
+
+  /**
+   * Starts a cleanup thread as soon as the JVM has a thread. The task's code must not keep working
+   * during that wait, so it is interrupted first.
+   */
+  private Thread awaitCleanupThread(Runnable work, Set<Thread> interrupted)
+      throws InterruptedException {
+    while (true) {
+      try {
+        return startCleanup(work);
+      } catch (OutOfMemoryError noThread) {
+        interruptSpawned(interrupted);
+        RealThread.sleepUntil(time, MonotonicTime.now(time).plus(ThreadStarts.RETRY));
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+      }
+    }
+  }
+
+  /** Interrupts the spawned threads that run the task's code, unless the set has them already. */
+  void interruptSpawned(Set<Thread> interrupted) {
+    for (Thread thread : threads.spawned()) {
+      if (!isCleanupThread(thread) && interrupted.add(thread)) {
+        thread.interrupt();
+      }
     }
   }
 
@@ -122,16 +158,17 @@ final class Teardown {
     // Samples the CPU time of the task's threads now, because the JVM discards it when a thread
     // ends.
     threads.cpuNanos();
+    Set<Thread> interrupted = new HashSet<>();
+    Runnable first = postponed;
+    if (first != null) {
+      awaitCleanupThread(first, interrupted)
+          .join(killed ? SETTLING.toMillis() : TIMEOUT.toMillis());
+    }
     if (resources.seal()) {
-      Thread closing = startCleanup(resources::closeAll);
+      Thread closing = awaitCleanupThread(resources::closeAll, interrupted);
       closing.join(killed ? SETTLING.toMillis() : TIMEOUT.toMillis());
     }
-    Set<Thread> interrupted = new HashSet<>();
-    for (Thread thread : threads.spawned()) {
-      if (!isCleanupThread(thread) && interrupted.add(thread)) {
-        thread.interrupt();
-      }
-    }
+    interruptSpawned(interrupted);
     awaitPromptEnd();
     List<Thread> told = null;
     MonotonicTime calmSince = null;
@@ -146,7 +183,7 @@ final class Teardown {
       boolean calm = executors.isEmpty() && census.calm();
       calmSince = !calm ? null : calmSince == null ? MonotonicTime.now(time) : calmSince;
       boolean settled = hasPassed(calmSince, SETTLING);
-      if ((settled || late) && runHooks()) {
+      if ((settled || late) && runHooks(interrupted)) {
         begin = MonotonicTime.now(time);
         calmSince = null;
         pause = 1;
@@ -205,10 +242,10 @@ final class Teardown {
     return since != null && since.until(MonotonicTime.now(time)).compareTo(span) >= 0;
   }
 
-  private boolean runHooks() {
+  private boolean runHooks(Set<Thread> interrupted) throws InterruptedException {
     List<Runnable> left = takeHooks();
     if (!left.isEmpty()) {
-      startCleanup(() -> left.forEach(Runnable::run));
+      awaitCleanupThread(() -> left.forEach(Runnable::run), interrupted);
     }
     return !left.isEmpty();
   }

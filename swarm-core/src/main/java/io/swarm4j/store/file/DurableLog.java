@@ -16,6 +16,7 @@ import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.ThreadStarts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -228,8 +229,11 @@ public final class DurableLog implements Log {
 
   private void snapshotLater(LogFile open, Replica source) {
     if (snapshotting.compareAndSet(false, true)) {
-      unsnapshotted = 0;
-      snapshotThreads.newThread(() -> snapshot(open, source)).start();
+      if (ThreadStarts.tryStart(snapshotThreads.newThread(() -> snapshot(open, source)))) {
+        unsnapshotted = 0;
+      } else {
+        snapshotting.set(false); // The next entry tries again.
+      }
     }
   }
 

@@ -90,8 +90,9 @@ public final class ReadBarrier implements AutoCloseable {
   }
 
   private void ask(CompletableFuture<Void> round, MonotonicTime deadline) {
-    barrier
-        .get()
+    // The round must also end if the log throws, for example because it cannot start a thread.
+    CompletableFuture.completedStage(barrier)
+        .thenCompose(Supplier::get)
         .whenComplete(
             (done, failure) ->
                 // Handles the result on the manager's loop, so that the commits that are already

@@ -6,6 +6,7 @@ import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.internal.ThreadStarts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ record MemberGroup(SwarmOptions options, List<ManagerAssembly> members) implemen
     List<Thread> closing = new ArrayList<>();
     for (ManagerAssembly member : members) {
       Thread thread = threads.newThread(() -> Closeables.quietly(member));
-      thread.start();
+      ThreadStarts.startOrWait(thread, options.time());
       closing.add(thread);
     }
     for (Thread thread : closing) {

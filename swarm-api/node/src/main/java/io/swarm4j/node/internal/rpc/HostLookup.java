@@ -1,9 +1,11 @@
 package io.swarm4j.node.internal.rpc;
 
+import io.swarm4j.time.internal.ThreadStarts;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -61,8 +63,11 @@ final class HostLookup extends NameResolver.Factory {
 
     @Override
     public void refresh() {
-      if (!lookingUp.getAndSet(true)) {
-        threads.newThread(this::resolve).start();
+      if (!lookingUp.getAndSet(true) && !ThreadStarts.tryStart(threads.newThread(this::resolve))) {
+        lookingUp.set(false);
+        // The channel refreshes the name again after an error.
+        Objects.requireNonNull(listener)
+            .onError(Status.UNAVAILABLE.withDescription("the JVM cannot start a thread"));
       }
     }
 
