@@ -2,7 +2,7 @@ package io.swarm4j.store;
 
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.store.internal.DiskFullException;
+import io.swarm4j.store.internal.LogStoppedException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
@@ -352,7 +352,7 @@ public final class Store implements AutoCloseable {
 
     @Override
     public void termBegan(long term) {
-      if (failure instanceof DiskFullException) {
+      if (LogStoppedException.resumes(failure)) {
         failure = null;
       }
       inOrder(

@@ -2,6 +2,9 @@ package io.swarm4j.raft;
 
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Trouble;
+import io.swarm4j.raft.internal.ratis.Shortages;
+import io.swarm4j.store.internal.LogStoppedException;
 import java.nio.channels.OverlappingFileLockException;
 import java.util.Locale;
 import org.apache.ratis.protocol.RaftPeer;
@@ -87,12 +90,28 @@ final class RaftFailures {
    * error.
    */
   static UnavailableException ended(String manager, Throwable cause) {
-    return new UnavailableException(
-        "manager "
-            + manager
-            + " takes no part in the swarm: "
-            + explain(cause)
-            + ". Start the node again",
+    return Shortages.behind(manager, cause)
+        .orElseGet(
+            () ->
+                new UnavailableException(
+                    "manager "
+                        + manager
+                        + " takes no part in the swarm: "
+                        + explain(cause)
+                        + ". Start the node again",
+                    cause));
+  }
+
+  /** Creates the exception of a group's only voter whose directory has been deleted. */
+  static UnavailableException lastCopy(RaftOptions options, Throwable cause) {
+    return new LogStoppedException(
+        new Trouble(
+            Trouble.Cause.LAST_COPY,
+            "manager "
+                + options.id()
+                + " takes no part in the swarm: it cannot write its log in "
+                + options.directory()
+                + " (the directory was deleted). The only copy of the committed state is still in memory, so save it with a backup before you restart the node"),
         cause);
   }
 

@@ -4,16 +4,19 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.raft.internal.ratis.DiskSpace;
 import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.LogHealth;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.ThreadStarts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -47,6 +50,10 @@ public final class RaftLog implements ReplicatedLog {
 
   /** How long a manager whose disk was full waits before each attempt to resume, in seconds. */
   private static final long RESUME_DELAY_SECONDS = 1;
+
+  static {
+    LogHealth.grant(log -> ((RaftLog) log).health());
+  }
 
   private final RaftOptions options;
   private final boolean fixedVoters;
@@ -314,8 +321,12 @@ public final class RaftLog implements ReplicatedLog {
    * @return the description, or an empty optional if the member works or the log is not open
    * @since 0.4.0
    */
-  public synchronized Optional<String> trouble() {
-    return node == null || closed ? Optional.empty() : node.trouble();
+  public Optional<String> trouble() {
+    return health().trouble().map(Trouble::message);
+  }
+
+  private synchronized LogHealth health() {
+    return node == null || closed ? LogHealth.WELL : node.health();
   }
 
   /**
@@ -380,7 +391,14 @@ public final class RaftLog implements ReplicatedLog {
     }
     // Starts the change on a new thread. This callback may run on the Ratis thread that completed
     // the previous change, and that thread still holds Ratis's locks.
-    before.whenComplete((over, any) -> changes.newThread(() -> begin(plan, change)).start());
+    before.whenComplete(
+        (over, any) -> {
+          if (!ThreadStarts.tryStart(changes.newThread(() -> begin(plan, change)))) {
+            change.completeExceptionally(
+                new UnavailableException(
+                    "the JVM cannot start a thread to change the managers; try again"));
+          }
+        });
     return change.minimalCompletionStage();
   }
 

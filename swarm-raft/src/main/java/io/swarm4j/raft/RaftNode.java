@@ -3,6 +3,8 @@ package io.swarm4j.raft;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Trouble;
+import io.swarm4j.model.internal.Trouble.Cause;
 import io.swarm4j.raft.internal.ratis.BindCheck;
 import io.swarm4j.raft.internal.ratis.CommitNotifier;
 import io.swarm4j.raft.internal.ratis.DiskSpace;
@@ -22,15 +24,20 @@ import io.swarm4j.raft.internal.ratis.RatisDisk;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
 import io.swarm4j.raft.internal.ratis.RatisInternals;
 import io.swarm4j.raft.internal.ratis.SharedThreads;
+import io.swarm4j.raft.internal.ratis.Shortages;
 import io.swarm4j.raft.internal.ratis.StaleVoters;
 import io.swarm4j.raft.internal.ratis.ThreadWatch;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.raft.internal.ratis.VoteFile;
 import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.Log.Replica;
-import io.swarm4j.store.internal.DiskFullException;
+import io.swarm4j.store.internal.LogHealth;
+import io.swarm4j.store.internal.LogStoppedException;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.CpuShare;
+import io.swarm4j.time.internal.Failures;
+import io.swarm4j.time.internal.ThreadStarts;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +64,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.ReadException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +103,11 @@ final class RaftNode implements AutoCloseable {
   private volatile @Nullable QuorumCheck quorum;
   private volatile @Nullable ThreadWatch threadWatch;
   private final AtomicReference<@Nullable UnavailableException> lost = new AtomicReference<>();
+  private volatile @Nullable Loop retries;
+
+  /** Whether the latest read has failed because this member lags behind the leader. */
+  private volatile boolean lagging;
+
   private volatile boolean closing;
   private volatile boolean diskStalled;
 
@@ -198,6 +211,7 @@ final class RaftNode implements AutoCloseable {
       built.start();
       Division own = Division.of(built.getDivision(group));
       Loop watching = options.time().newLoop("swarm-raft-" + options.id() + "-watch");
+      retries = watching;
       BlockingWork reads =
           new BlockingWork(options.time(), "swarm-raft-" + options.id() + "-reads", watching);
       addCleanup(reads::finish);
@@ -211,7 +225,9 @@ final class RaftNode implements AutoCloseable {
       addCleanup(
           new DiskWatch(new RatisDisk(own.ratis()), options.timing().diskTimeout(), disk, events)
               ::close);
-      threadWatch = new ThreadWatch(threads, () -> awaitedEntry(own), disk, events::applyFailed);
+      threadWatch =
+          new ThreadWatch(
+              threads, () -> awaitedEntry(own), CpuShare::weight, disk, events::applyFailed);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         Loop loop = options.time().newLoop("swarm-raft-" + options.id() + "-peers");
         OpenConnections open =
@@ -278,7 +294,7 @@ final class RaftNode implements AutoCloseable {
     // Records the failure, which makes this Raft member reject all further reads.
     if (!closing && lost.compareAndSet(null, failure)) {
       stateMachine.failed(failure);
-      if (failure instanceof DiskFullException) {
+      if (LogStoppedException.resumes(failure)) {
         events.replaceMember();
       } else {
         runOnNewThread("lost", this::close);
@@ -288,7 +304,14 @@ final class RaftNode implements AutoCloseable {
   }
 
   private void runOnNewThread(String name, Runnable work) {
-    options.time().newThreads("swarm-raft-" + options.id() + "-" + name).newThread(work).start();
+    Thread thread =
+        options.time().newThreads("swarm-raft-" + options.id() + "-" + name).newThread(work);
+    Loop loop = retries;
+    if (loop == null) {
+      thread.start();
+    } else {
+      ThreadStarts.startSoon(thread, loop);
+    }
   }
 
   /** Handles the events that the state machine and the watchdogs report for this member. */
@@ -339,7 +362,15 @@ final class RaftNode implements AutoCloseable {
 
     @Override
     public void logFailed(Throwable cause) {
-      fail(DiskSpace.lost(options.id(), options.directory(), cause));
+      Division own = division;
+      boolean holdsLastCopy =
+          own != null
+              && own.members().equals(List.of(options.id()))
+              && MemberFile.isMissing(options.directory());
+      fail(
+          holdsLastCopy
+              ? RaftFailures.lastCopy(options, cause)
+              : DiskSpace.lost(options.id(), options.directory(), cause));
     }
 
     @Override
@@ -367,12 +398,15 @@ final class RaftNode implements AutoCloseable {
     @Override
     public void closedInGroup() {
       fail(
-          new UnavailableException(
-              "manager "
-                  + options.id()
-                  + " takes no part in the swarm: its log was closed, either because the node was"
-                  + " removed from the managers or after an error that is shown in the node's"
-                  + " output. Start the node again"));
+          Shortages.now(options.id(), options.time())
+              .orElseGet(
+                  () ->
+                      new UnavailableException(
+                          "manager "
+                              + options.id()
+                              + " takes no part in the swarm: its log was closed, either because the node was"
+                              + " removed from the managers or after an error that is shown in the node's"
+                              + " output. Start the node again")));
     }
 
     @Override
@@ -391,7 +425,7 @@ final class RaftNode implements AutoCloseable {
                 "the thread that writes its log has ended, for example because the heap was full"));
       }
       diskStalled = true;
-      trouble().ifPresent(LOG::warn);
+      trouble().map(Trouble::message).ifPresent(LOG::warn);
     }
 
     @Override
@@ -411,11 +445,12 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns a description of the problem if this member cannot work at the moment, or otherwise an
-   * empty optional.
-   */
-  Optional<String> trouble() {
+  LogHealth health() {
+    return new LogHealth(trouble(), lagging || stateMachine.isCatchingUp());
+  }
+
+  /** Returns the reason why this member cannot work at the moment. */
+  private Optional<Trouble> trouble() {
     Division own = division;
     ThreadWatch watch = threadWatch;
     if (hasFailed() || own == null || watch == null) {
@@ -423,34 +458,39 @@ final class RaftNode implements AutoCloseable {
     }
     if (watch.isStuck()) {
       return Optional.of(
-          "manager "
-              + options.id()
-              + " applies no more entries of its log. Check the disk of "
-              + options.directory()
-              + ", take a thread dump, and restart the node if the problem lasts");
+          new Trouble(
+              Cause.BLOCKED,
+              "manager "
+                  + options.id()
+                  + " applies no more entries of its log. Check the disk of "
+                  + options.directory()
+                  + ", take a thread dump, and restart the node if the problem lasts"));
     }
     if (own.ratis().getRaftConf().getCurrentPeers().isEmpty()
         && own.ratis().getRaftConf().getLogEntryIndex() >= 0) {
       return Optional.of(
-          "manager "
-              + options.id()
-              + " confirms nothing, because the file "
-              + VoterFiles.NAME
-              + " in "
-              + options.directory()
-              + " has lost the list of voters. Start the other managers, whose leader sends that list. If they cannot elect a leader, force a new cluster as docs/recovery.md describes");
+          new Trouble(
+              Cause.VOTERS_LOST,
+              "manager "
+                  + options.id()
+                  + " confirms nothing, because the file "
+                  + VoterFiles.NAME
+                  + " in "
+                  + options.directory()
+                  + " has lost the list of voters. Start the other managers, whose leader sends that list. If they cannot elect a leader, force a new cluster as docs/recovery.md describes"));
     }
     return diskStalled
         ? Optional.of(
-            String.format(
-                Locale.ROOT,
-                "manager %s cannot write its log: the disk of %s %s for more"
-                    + " than %d s. The manager resumes when the disk responds again; check the"
-                    + " disk",
-                options.id(),
-                options.directory(),
-                DiskWatch.STALLED,
-                options.timing().diskTimeout().toSeconds()))
+            new Trouble(
+                Cause.DISK_STALLED,
+                String.format(
+                    Locale.ROOT,
+                    "manager %s cannot write its log: the disk of %s has completed no write for more"
+                        + " than %d s. The manager resumes when the disk responds again; check the"
+                        + " disk",
+                    options.id(),
+                    options.directory(),
+                    options.timing().diskTimeout().toSeconds())))
         : Optional.empty();
   }
 
@@ -493,6 +533,10 @@ final class RaftNode implements AutoCloseable {
     long term = appliedTerm();
     QuorumCheck.Round round = check.begin();
     return submit(Message.EMPTY, RaftClientRequest.readRequestType())
+        .whenComplete(
+            (reply, failure) ->
+                lagging =
+                    failure != null && Failures.cause(failure).getCause() instanceof ReadException)
         .thenCompose(reply -> appliedTerm() == term ? round.confirm(term) : read());
   }
 
@@ -641,7 +685,7 @@ final class RaftNode implements AutoCloseable {
     CompletableFuture<RaftClientReply> reply;
     try {
       reply = call.make();
-    } catch (IOException | RuntimeException refused) {
+    } catch (IOException | RuntimeException | OutOfMemoryError refused) {
       return CompletableFuture.failedFuture(RaftFailures.of(refused));
     }
     return reply.handle(

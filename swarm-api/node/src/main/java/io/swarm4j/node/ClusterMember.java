@@ -287,7 +287,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     }
     // This call also lets the node notice that it has become ready.
     List<String> problems = new ArrayList<>(troublesOfNode.get());
-    if (member() == null) {
+    MemberNode member = member();
+    if (member == null) {
       problems.clear(); // Formation logs why a member has not started.
     }
     ManagerPart part = manager();
@@ -296,8 +297,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       problems.removeAll(part.rivals().conflicts());
     }
     problems.addAll(warnings());
-    if (part != null && !part.isLeaderless()) {
-      problems.addAll(part.brokenPeers());
+    if (member != null && part != null && !part.isLeaderless()) {
+      problems.addAll(member.troubles().brokenPeers());
     }
     lasting.update(problems, loop.nanoTime()).forEach(this::warn);
     if (part != null && problems.isEmpty()) {
@@ -344,7 +345,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     // Checks that the node belongs to the configured cluster. This must happen before the node
     // answers any request.
     identity = checked(fresh.identity());
-    fresh.shareWith(service, host.options().audit(), this::stopListening);
+    fresh.shareWith(service, host, this::stopListening);
   }
 
   private void resumeNode() {
@@ -438,7 +439,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     }
     boolean led =
         part != null
-            && (phase == Phase.FORMED ? member.troubles().isEmpty() : !part.isLeaderless());
+            && (phase == Phase.FORMED ? member.troubles().takesPart() : !part.isLeaderless());
     return led ? Activity.FOLLOWING : Activity.LEADERLESS;
   }
 

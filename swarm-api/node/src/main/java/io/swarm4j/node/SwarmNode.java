@@ -29,6 +29,7 @@ import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.ThreadStarts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -176,7 +177,7 @@ public final class SwarmNode implements AutoCloseable {
     return membership.isDone()
         ? membership.copy()
         : membership.whenCompleteAsync(
-            (done, failure) -> {}, run -> threads.newThread(run).start());
+            (done, failure) -> {}, run -> ThreadStarts.startOrWait(threads.newThread(run), time()));
   }
 
   private void requireUnconfigured() {
@@ -660,15 +661,15 @@ public final class SwarmNode implements AutoCloseable {
         && (cluster == null || state.isClosingOrClosed() || state == State.LOCKED)) {
       return List.of(state.description());
     }
-    if (present != null && present.failure().isPresent()) {
-      return present.troubles(); // The state of the cluster is no longer known.
+    if (present != null && present.troubles().failure().isPresent()) {
+      return present.troubles().messages(); // The state of the cluster is no longer known.
     }
     List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.troubles());
     if ((state == State.FORMING || present == null) && found.isEmpty()) {
       found.add(state.description());
     }
     if (present != null && status.isUsable()) {
-      found.addAll(present.troubles());
+      found.addAll(present.troubles().messages());
       ManagerPart part = present.manager();
       if (part != null) {
         part.clockTrouble().ifPresent(found::add);
@@ -683,10 +684,11 @@ public final class SwarmNode implements AutoCloseable {
    * method for the readiness probe of Kubernetes or of a load balancer.
    *
    * <p>A node becomes ready when it first takes part in its swarm after its start. A manager must
-   * vote by then, and a cluster that shrinks must have removed its absent voters. The node then
-   * stays ready until it is closed or its log has failed for good, even if a worker fails or the
-   * swarm loses its majority. Such trouble affects all members alike, so it would take the whole
-   * application offline. This method does not block. See {@code docs/kubernetes.md} in the manual.
+   * vote by then, and one of its own calls must have reached the leader. A cluster that shrinks
+   * must have removed its absent voters. The node then stays ready until it is closed or its log
+   * has failed for good, even if a worker fails or the swarm loses its majority. Such trouble
+   * affects all members alike, so it would take the whole application offline. This method does not
+   * block. See {@code docs/kubernetes.md} in the manual.
    *
    * @return true if this node is ready
    * @since 0.6.0
@@ -697,16 +699,15 @@ public final class SwarmNode implements AutoCloseable {
     if (present != null && status.isUsable()) {
       noteReadiness(present);
     }
-    ManagerPart part = present == null ? null : present.manager();
     return wasReady
-        && (part == null || part.logFailure().isEmpty())
+        && (present == null || !present.troubles().hasLostLog())
         && !status.state().isClosingOrClosed();
   }
 
   private void noteReadiness(MemberNode present) {
     ClusterMember cluster = clusterMember;
     if (!wasReady
-        && present.troubles().isEmpty()
+        && present.troubles().allowsReadiness()
         && (cluster == null || cluster.allowsNextRestart())) {
       wasReady = true;
     }
@@ -726,8 +727,8 @@ public final class SwarmNode implements AutoCloseable {
     List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.warnings());
     MemberNode present = operations.status().member();
     ManagerPart part = present == null ? null : present.manager();
-    if (part != null && !part.isLeaderless()) {
-      found.addAll(part.brokenPeers());
+    if (present != null && part != null && !part.isLeaderless()) {
+      found.addAll(present.troubles().brokenPeers());
       found.addAll(part.misplacedPeers());
       found.addAll(part.rivals().conflicts());
     }
@@ -739,15 +740,16 @@ public final class SwarmNode implements AutoCloseable {
    * this method for a liveness probe. It does not block.
    *
    * <p>A missing majority, a full disk and a hanging disk are reported only by {@link #troubles},
-   * because the node resumes by itself. See {@code docs/replication.md#when-a-manager-is-broken} in
-   * the manual.
+   * because the node resumes by itself. So are a stall of unknown cause and the deleted directory
+   * of the only manager, because a restart may do harm. See {@code
+   * docs/replication.md#when-a-manager-is-broken} in the manual.
    *
    * @return the error message, or empty if this node needs no restart
    * @since 0.2.0
    */
   public Optional<String> failure() {
     MemberNode present = member();
-    return present == null ? Optional.empty() : present.failure();
+    return present == null ? Optional.empty() : present.troubles().failure();
   }
 
   /**

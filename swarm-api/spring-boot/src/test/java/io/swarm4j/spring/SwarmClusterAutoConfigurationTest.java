@@ -108,6 +108,7 @@ class SwarmClusterAutoConfigurationTest {
         assertThat(running.description().engineLabels()).containsEntry("tier", "app");
         assertThat(swarm.view().cluster().spec().failover()).hasSeconds(20);
 
+        TestCluster.await(() -> readiness.health().getStatus().equals(Status.UP), health::health);
         swarm
             .services()
             .create(ServiceSpec.of("broken", "worker").withConstraint("node.hostname==none"));

@@ -6,6 +6,8 @@ import io.swarm4j.model.ServiceSpec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -14,17 +16,40 @@ import java.util.function.Predicate;
  * then places those workers elsewhere, and leaves the node's other tasks alone.
  */
 public final class BrokenNotice {
-  private static final String PREFIX = "its manager is broken: ";
+  /** The engine label whose value is the name of the trouble's cause. */
+  private static final String CAUSE = "swarm4j.manager.broken";
+
+  /** The engine label with the Raft address of the leader to which the manager cannot connect. */
+  private static final String UNREACHABLE_LEADER = "swarm4j.manager.unreachable-leader";
 
   private BrokenNotice() {}
 
-  public static NodeDescription add(NodeDescription description, String cause) {
+  /**
+   * Adds the notice to a description.
+   *
+   * @param leader the leader's Raft address, if the trouble is that it cannot be reached
+   */
+  public static NodeDescription add(NodeDescription description, Trouble trouble, String leader) {
+    Map<String, String> labels = new TreeMap<>(description.engineLabels());
+    labels.put(CAUSE, trouble.cause().name());
+    if (trouble.cause() == Trouble.Cause.LEADER_UNREACHABLE) {
+      labels.put(UNREACHABLE_LEADER, leader);
+    }
     String others = description.trouble().isEmpty() ? "" : "; " + description.trouble();
-    return description.withTrouble(PREFIX + cause + others);
+    return description
+        .withEngineLabels(labels)
+        .withTrouble(FormerTroubleTexts.broken(trouble.message()) + others);
   }
 
   public static boolean isIn(NodeDescription description) {
-    return description.trouble().startsWith(PREFIX);
+    return description.engineLabels().containsKey(CAUSE)
+        || FormerTroubleTexts.saysBroken(description);
+  }
+
+  /** Checks whether a manager reports that it cannot connect to the leader at a Raft address. */
+  public static boolean cannotReach(NodeDescription description, String leader) {
+    return leader.equals(description.engineLabels().get(UNREACHABLE_LEADER))
+        || FormerTroubleTexts.saysCannotConnectTo(description, leader);
   }
 
   /**

@@ -11,13 +11,17 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates loops on which no task may be lost, and records whether a full heap has cost one. Such a
- * task may have been a log entry, or a timer that would have scheduled itself again. Only a restart
- * restores a known state then. This class is thread-safe.
+ * Creates loops on which no task may be lost, and records whether a lack of memory or threads has
+ * cost one. Such a task may have been a log entry, or a timer that would have scheduled itself
+ * again. Only a restart restores a known state then. This class is thread-safe.
  */
 public final class VitalLoops implements Time {
   private final Time time;
   private volatile @Nullable String failedLoop;
+  private volatile @Nullable OutOfMemoryError error;
+
+  /** The name of a loop that has lost a task, and the error that has ended the task. */
+  public record Loss(String loop, OutOfMemoryError error) {}
 
   public VitalLoops(Time time) {
     this.time = time;
@@ -25,9 +29,11 @@ public final class VitalLoops implements Time {
     var unused = OutOfMemoryError.class.getName();
   }
 
-  /** Returns the name of a loop that has lost a task to an {@link OutOfMemoryError}. */
-  public Optional<String> failedLoop() {
-    return Optional.ofNullable(failedLoop);
+  /** Returns the latest loss of a task. */
+  public Optional<Loss> loss() {
+    String loop = failedLoop;
+    OutOfMemoryError cause = error;
+    return loop == null || cause == null ? Optional.empty() : Optional.of(new Loss(loop, cause));
   }
 
   @Override
@@ -38,6 +44,7 @@ public final class VitalLoops implements Time {
         try {
           super.execute(() -> run(task));
         } catch (OutOfMemoryError full) {
+          error = full;
           failedLoop = name;
           throw full;
         }
@@ -48,6 +55,7 @@ public final class VitalLoops implements Time {
         try {
           return super.schedule(delay, () -> run(task));
         } catch (OutOfMemoryError full) {
+          error = full;
           failedLoop = name;
           throw full;
         }
@@ -57,6 +65,7 @@ public final class VitalLoops implements Time {
         try {
           task.run();
         } catch (OutOfMemoryError full) {
+          error = full;
           failedLoop = name;
           throw full;
         }

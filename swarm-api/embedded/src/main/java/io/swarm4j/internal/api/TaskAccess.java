@@ -21,6 +21,7 @@ import io.swarm4j.time.Timer;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.OpenOperations;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,11 @@ public final class TaskAccess implements AutoCloseable {
    */
   public Executor callbacks() {
     return callbacks;
+  }
+
+  /** Returns a future that completes when the callbacks and results that wait now have begun. */
+  public CompletableFuture<?> callbacksProgress() {
+    return CompletableFuture.allOf(results.progress(), callbacks.progress());
   }
 
   TaskConsole console() {

@@ -1,5 +1,7 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.model.internal.Trouble;
+import io.swarm4j.model.internal.Trouble.Cause;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.Collections;
@@ -25,6 +27,9 @@ final class ManagerHealth {
   /** The least time that a node may need for a connection, however short the failover time is. */
   private static final Duration MIN_CONNECT_TIME = Duration.ofSeconds(5);
 
+  /** The time for which a former leader that could not be called must also miss entries. */
+  private static final Duration CONFIRMATION = Duration.ofSeconds(1);
+
   private static final Duration MIN_BLOCKED_TIME = Duration.ofSeconds(10);
   private static final Duration BLOCKED_UNTIL_RESTART = Duration.ofMinutes(5);
   private static final Duration FIRST_HANDOVER_PAUSE = Duration.ofMinutes(5);
@@ -37,7 +42,10 @@ final class ManagerHealth {
     Duration failover();
 
     /** Returns a fault that is certain, such as a failed log. */
-    Optional<String> fault();
+    Optional<Trouble> fault();
+
+    /** Returns the part of a period that counts, which is less than 1 if CPU time is short. */
+    double cpuWeight();
 
     /** Checks whether the manager's loop has yet to run a probe that this method has queued. */
     boolean isLoopBusy();
@@ -49,14 +57,8 @@ final class ManagerHealth {
 
     boolean hasSession();
 
-    /**
-     * Checks whether the disk has stalled. The log then hands over by itself, if the other disks
-     * work.
-     */
-    boolean hasStalledDisk();
-
     /** Describes the direction in which the Raft connection of a follower with a session fails. */
-    Optional<String> blockedDirection();
+    Optional<Trouble> blockedDirection();
 
     /** Returns the other voters of a leader, sorted by id. */
     List<Voter> voters();
@@ -86,8 +88,8 @@ final class ManagerHealth {
   private String lastLeader = "";
   private Duration handoverPause = FIRST_HANDOVER_PAUSE;
   private Duration untilNextHandover = Duration.ZERO;
-  private volatile @Nullable String cause;
-  private volatile @Nullable String failure;
+  private Duration untilUncallableIsForgotten = PERIOD.negated();
+  private volatile @Nullable Trouble cause;
   private volatile boolean givesUpWorkers;
   private volatile boolean uncallable;
 
@@ -96,8 +98,13 @@ final class ManagerHealth {
     private Duration length = Duration.ZERO;
 
     boolean update(boolean holds, Duration limit) {
-      length = holds ? length.plus(PERIOD) : Duration.ZERO;
+      update(holds ? PERIOD : Duration.ZERO);
       return exceeds(limit);
+    }
+
+    /** Extends the streak by the time of a check, or ends the streak if that time is zero. */
+    void update(Duration step) {
+      length = step.isZero() ? step : length.plus(step);
     }
 
     boolean exceeds(Duration limit) {
@@ -113,13 +120,8 @@ final class ManagerHealth {
   }
 
   /** Returns the reason why the manager is broken. */
-  Optional<String> cause() {
+  Optional<Trouble> cause() {
     return Optional.ofNullable(cause);
-  }
-
-  /** Returns the reason for a restart, if the manager's loop stays blocked. */
-  Optional<String> failure() {
-    return Optional.ofNullable(failure);
   }
 
   boolean givesUpWorkers() {
@@ -135,9 +137,9 @@ final class ManagerHealth {
     loop.schedule(PERIOD, this::check);
     Duration failover = manager.failover();
     Duration connectTime = Collections.max(List.of(failover, MIN_CONNECT_TIME));
-    String found = findCause(connectTime);
+    Trouble found = findCause(connectTime);
     if (found != null && cause == null) {
-      LOG.warn("this manager is broken, and steps aside if that lasts: {}", found);
+      LOG.warn("this manager is broken, and steps aside if that lasts: {}", found.message());
     } else if (found == null && cause != null) {
       LOG.info("this manager works again");
     }
@@ -146,18 +148,28 @@ final class ManagerHealth {
     checkLeadership(connectTime);
   }
 
-  private @Nullable String findCause(Duration connectTime) {
-    String stuck =
-        busy.update(manager.isLoopBusy(), Collections.max(List.of(connectTime, MIN_BLOCKED_TIME)))
-            ? "the thread of this manager is blocked, so it applies no more entries. Take a thread dump, and restart the node if the problem lasts"
-            : null;
-    failure = busy.exceeds(BLOCKED_UNTIL_RESTART) ? stuck : null;
-    String own = manager.fault().orElse(stuck);
-    String direction =
+  private @Nullable Trouble findCause(Duration connectTime) {
+    busy.update(manager.isLoopBusy() ? weighted() : Duration.ZERO);
+    Trouble own = manager.fault().orElse(null);
+    if (own == null && busy.exceeds(Collections.max(List.of(connectTime, MIN_BLOCKED_TIME)))) {
+      own =
+          new Trouble(
+              busy.exceeds(BLOCKED_UNTIL_RESTART) ? Cause.BLOCKED_FOR_GOOD : Cause.BLOCKED,
+              "the thread of this manager is blocked, so it applies no more entries. Take a thread dump, and restart the node if the problem lasts");
+    }
+    Trouble direction =
         own == null && !manager.isLeading() && manager.hasSession()
             ? manager.blockedDirection().orElse(null)
             : null;
-    return blocked.update(direction != null, connectTime) ? direction : own;
+    // The voters have already failed to call this manager for the whole time while it was leading.
+    boolean wasUncallable = !untilUncallableIsForgotten.isNegative();
+    untilUncallableIsForgotten = untilUncallableIsForgotten.minus(PERIOD);
+    blocked.update(direction == null ? Duration.ZERO : weighted());
+    return blocked.exceeds(wasUncallable ? CONFIRMATION : connectTime) ? direction : own;
+  }
+
+  private Duration weighted() {
+    return Duration.ofNanos(Math.max(1, (long) (PERIOD.toNanos() * manager.cpuWeight())));
   }
 
   /**
@@ -172,6 +184,9 @@ final class ManagerHealth {
         voters.stream().filter(Voter::calls).count() < needed
             && voters.stream().filter(Voter::answers).count() >= needed;
     uncallable = uncalled.update(few, connectTime);
+    if (uncallable) {
+      untilUncallableIsForgotten = connectTime.multipliedBy(3);
+    }
     String leader = manager.leader();
     boolean works =
         leader.equals(lastLeader)
@@ -185,9 +200,11 @@ final class ManagerHealth {
     untilNextHandover = untilNextHandover.minus(PERIOD);
     List<String> successors =
         voters.stream().filter(voter -> voter.answers() && !voter.broken()).map(Voter::id).toList();
-    if ((uncallable || (givesUpWorkers && !manager.hasStalledDisk()))
-        && untilNextHandover.isNegative()
-        && !successors.isEmpty()) {
+    Trouble trouble = cause;
+    // If the disk has stalled, the log hands over by itself, but only if the other disks work.
+    boolean mustHandOver =
+        givesUpWorkers && trouble != null && trouble.cause() != Cause.DISK_STALLED;
+    if ((uncallable || mustHandOver) && untilNextHandover.isNegative() && !successors.isEmpty()) {
       String successor =
           successors.stream()
               .filter(id -> id.compareTo(manager.id()) > 0)
@@ -196,7 +213,7 @@ final class ManagerHealth {
       LOG.warn(
           "this manager hands the leadership to {}, because {}",
           successor,
-          uncallable ? "the other managers cannot call it" : cause);
+          uncallable || trouble == null ? "the other managers cannot call it" : trouble.message());
       untilNextHandover = handoverPause;
       handoverPause = handoverPause.multipliedBy(2);
       manager.transferLeadership(successor, () -> loop.execute(() -> retryIfLeading(connectTime)));

@@ -21,9 +21,7 @@ import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.model.internal.BrokenNotice;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.Neighbours;
 import io.swarm4j.network.dns.Discovery;
@@ -65,8 +63,6 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
-import io.swarm4j.store.internal.DiskFullException;
-import io.swarm4j.store.internal.WorkerDeclarations;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
 import io.swarm4j.volume.internal.StorageFencing;
@@ -81,7 +77,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +118,7 @@ public final class ManagerPart implements AutoCloseable {
   private final ReadBarrier reads;
   private final ManagerProbe probe;
   private final ManagerHealth health;
+  private final ProgressWatch progress;
   private final RivalGroups rivals;
   private final LeaderCalls calls;
   private final EarlyCalls early;
@@ -226,9 +222,9 @@ public final class ManagerPart implements AutoCloseable {
       autolock =
           new AutolockReconciler(
               manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
-      health =
-          new ManagerHealth(
-              probe, resources.own(group.loops().newLoop("swarm-" + name + "-health")));
+      Loop checks = resources.own(group.loops().newLoop("swarm-" + name + "-health"));
+      health = new ManagerHealth(probe, checks);
+      progress = new ProgressWatch(new ProgressProbe(this, node, probe), checks);
     } catch (Throwable failed) {
       Closeables.undoAfter(failed, resources::close);
       throw failed;
@@ -351,58 +347,26 @@ public final class ManagerPart implements AutoCloseable {
     return manager.store().failure().isPresent() || (!led && !isOnlyManager());
   }
 
-  /**
-   * Returns the reason why this manager cannot write its log, temporarily or permanently, or empty
-   * if it can.
-   */
-  Optional<String> logTrouble() {
-    return manager.store().failure().map(Throwable::getMessage).or(group::trouble);
-  }
-
   ManagerHealth health() {
     return health;
   }
 
-  /** Returns the reason why the log has stopped until the next start. */
-  public Optional<String> logFailure() {
-    return manager
-        .store()
-        .failure()
-        .filter(why -> !(why instanceof DiskFullException))
-        .map(Throwable::getMessage);
+  ProgressWatch progress() {
+    return progress;
   }
 
-  /**
-   * Checks whether another node could run a declared worker. The health of the other nodes counts
-   * only while this manager receives entries. A former leader that nobody could call has last seen
-   * all of them as down.
-   */
-  boolean hasOtherNodeFor(ServiceSpec worker) {
-    boolean current = hasKnownLeader() && logTrouble().isEmpty();
-    Eligibility eligibility = new Eligibility(settings.placement().filters());
-    return view().nodes().stream()
-        .filter(
-            node ->
-                !node.id().equals(self) && node.spec().availability() == Node.Availability.ACTIVE)
-        .filter(
-            node -> !current || (node.isSchedulable() && !BrokenNotice.isIn(node.description())))
-        .anyMatch(
-            node ->
-                WorkerDeclarations.of(node, worker) != null && eligibility.allows(worker, node));
+  /** Returns the Raft address of the last leader to which this manager could not connect. */
+  String unreachableLeader() {
+    return probe.unreachableLeader();
   }
 
-  /** Returns a message for each other voter that reports that it is broken. */
-  public List<String> brokenPeers() {
-    View view = view();
-    return managerNodes.stream()
-        .flatMap(each -> Stream.ofNullable(view.node(each.id())))
-        .filter(
-            node ->
-                !node.id().equals(self)
-                    && node.status().state() == Node.NodeState.READY
-                    && BrokenNotice.isIn(node.description()))
-        .map(node -> "node " + node.hostname() + " reports that " + node.description().trouble())
-        .toList();
+  Eligibility eligibility() {
+    return new Eligibility(settings.placement().filters());
+  }
+
+  /** Returns the nodes that were managers when the state was last scanned. */
+  List<Node> managerNodes() {
+    return managerNodes;
   }
 
   /** Returns a message for each manager at whose address this manager has found another node. */
@@ -749,6 +713,7 @@ public final class ManagerPart implements AutoCloseable {
       reads.retry();
       if (address != null) {
         calls.ledBy(address);
+        progress.hurry();
       }
       // Applies the current autolock setting, which a Raft snapshot may have changed. Installing a
       // snapshot produces no commit notification, but it always triggers this callback.

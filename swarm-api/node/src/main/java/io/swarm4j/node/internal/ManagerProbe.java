@@ -4,11 +4,14 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.BrokenNotice;
+import io.swarm4j.model.internal.FormerTroubleTexts;
+import io.swarm4j.model.internal.Trouble;
+import io.swarm4j.model.internal.Trouble.Cause;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.raft.RaftMember;
-import io.swarm4j.raft.internal.ratis.DiskWatch;
 import io.swarm4j.store.View;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.CpuShare;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.Socket;
@@ -35,6 +38,8 @@ final class ManagerProbe implements ManagerHealth.Subject {
   private final ManagerPart part;
   private final MemberNode node;
   private volatile boolean loopProbeQueued;
+  private boolean hasBacklog;
+  private volatile String unreachableLeader = "";
   private int checks;
   private long lastRevision;
   private final Set<NodeId> callers = ConcurrentHashMap.newKeySet();
@@ -79,13 +84,22 @@ final class ManagerProbe implements ManagerHealth.Subject {
   }
 
   @Override
-  public Optional<String> fault() {
-    return part.logTrouble().or(node::heapFailure);
+  public Optional<Trouble> fault() {
+    return node.troubles().fault(part);
   }
 
   @Override
-  public boolean hasStalledDisk() {
-    return part.group().trouble().filter(text -> text.contains(DiskWatch.STALLED)).isPresent();
+  public double cpuWeight() {
+    return CpuShare.weight();
+  }
+
+  /** Checks whether the manager's loop has yet to reach the latest probe. */
+  boolean hasBacklog() {
+    return hasBacklog;
+  }
+
+  String unreachableLeader() {
+    return unreachableLeader;
   }
 
   @Override
@@ -94,6 +108,7 @@ final class ManagerProbe implements ManagerHealth.Subject {
     long revision = part.view().revision();
     boolean busy = loopProbeQueued && revision == lastRevision;
     lastRevision = revision;
+    hasBacklog = loopProbeQueued;
     if (!loopProbeQueued && ++checks % CHECKS_PER_LOOP_PROBE == 0) {
       loopProbeQueued = true;
       part.manager().loop().execute(() -> loopProbeQueued = false);
@@ -117,12 +132,15 @@ final class ManagerProbe implements ManagerHealth.Subject {
   }
 
   @Override
-  public Optional<String> blockedDirection() {
+  public Optional<Trouble> blockedDirection() {
     NodeId leader = part.group().leader();
     if (leader == null) {
       return Optional.of(
-          "this manager reaches the leader, but receives no entries from it. Check that the firewall lets the other managers connect to "
-              + part.group().address());
+          new Trouble(
+              Cause.NO_ENTRIES,
+              "this manager reaches the leader, but receives no entries from it. Check that the firewall lets the other managers connect to "
+                  + part.group().address()
+                  + ", and that a leader of an earlier version may use TLS 1.3"));
     }
     // A connection is tried only while reads get no answer, so an idle manager opens none.
     boolean unanswered = (readFailed || pendingReads.get() > 0) && !readAnswered;
@@ -131,13 +149,12 @@ final class ManagerProbe implements ManagerHealth.Subject {
         .map(Node::manager)
         .map(Node.ManagerStatus::raft)
         .filter(address -> !address.isEmpty() && !accepts(address))
-        .map(ManagerProbe::cannotConnectTo);
+        .map(this::cannotConnectTo);
   }
 
-  private static String cannotConnectTo(String address) {
-    return "this manager cannot connect to the leader's Raft port at "
-        + address
-        + ". Check the firewall";
+  private Trouble cannotConnectTo(String address) {
+    unreachableLeader = address;
+    return new Trouble(Cause.LEADER_UNREACHABLE, FormerTroubleTexts.cannotConnectTo(address));
   }
 
   private boolean accepts(String address) {
@@ -156,13 +173,13 @@ final class ManagerProbe implements ManagerHealth.Subject {
       return List.of(); // The members open their sessions only when the cluster has formed.
     }
     View view = part.view();
-    String complaint = cannotConnectTo(part.group().address().toString());
+    String own = part.group().address().toString();
     List<ManagerHealth.Voter> voters = new ArrayList<>();
     for (RaftMember member : part.group().members()) {
       Node voter = view.node(NodeId.parse(member.id()));
       if (voter != null && !voter.id().equals(part.id())) {
         boolean ready = voter.status().state() == Node.NodeState.READY;
-        boolean complains = ready && voter.description().trouble().contains(complaint);
+        boolean complains = ready && BrokenNotice.cannotReach(voter.description(), own);
         boolean calls = callers.remove(voter.id()) || ready;
         voters.add(
             new ManagerHealth.Voter(

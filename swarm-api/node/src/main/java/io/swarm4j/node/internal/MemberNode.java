@@ -20,11 +20,9 @@ import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.network.NodeNetworks;
 import io.swarm4j.model.Network;
-import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.model.internal.BrokenNotice;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
@@ -126,14 +124,11 @@ public final class MemberNode implements AutoCloseable {
    */
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(1);
 
-  private static final String UNKNOWN_TO_RIVAL =
-      "this manager has no leader, and stops its tasks because a second swarm with the same id does not know it. Keep its data directory, which may hold the newest writes. The manager continues when a majority of its own swarm returns";
-
   private final Closeables resources = new Closeables();
   private final NodeDirectory directory;
   private final OwnCredentials own;
   private final GrpcEventLoops connections;
-  private final VitalLoops vitalLoops;
+  private final MemberTroubles troubles;
   private final Loop roles;
   private final Loop agentLoop;
   private final Loop watchLoop;
@@ -158,6 +153,10 @@ public final class MemberNode implements AutoCloseable {
   private volatile NodeSettings settings;
   private volatile AuditTrail audit;
   private volatile @Nullable MeetService members;
+
+  /** The host behind the application's {@code Swarm} in a cluster with a list of members. */
+  private volatile @Nullable Host facade;
+
   private volatile Runnable beforeListening = () -> {};
 
   /** Whether this node belongs to a cluster that has not finished forming. */
@@ -189,7 +188,8 @@ public final class MemberNode implements AutoCloseable {
     Time time = settings.time();
     String name = "swarm-" + settings.hostname();
     Chance chance = time.newChance();
-    vitalLoops = new VitalLoops(time);
+    VitalLoops vitalLoops = new VitalLoops(time);
+    troubles = new MemberTroubles(this, vitalLoops);
     audit = new AuditTrail(time.now());
     reserve = new DiskReserve(settings.directory(), time.newChance());
     // Makes room for the log if the disk has filled while the node was stopped.
@@ -237,7 +237,10 @@ public final class MemberNode implements AutoCloseable {
       }
       agent =
           new AgentAssembly(
-                  identity().node(), address, runtime, said -> withBrokenNotice(describe(said)))
+                  identity().node(),
+                  address,
+                  runtime,
+                  said -> troubles.withBrokenNotice(describe(said)))
               .agent(
                   agentLoop,
                   resources.own(vitalLoops.newLoop(name + "-lease")),
@@ -330,21 +333,6 @@ public final class MemberNode implements AutoCloseable {
             .filter(each -> !each.isEmpty())
             .collect(Collectors.joining("; "));
     return (dataPlane == null ? all : all.withRelay(dataPlane.relay())).withTrouble(trouble);
-  }
-
-  private NodeDescription withBrokenNotice(NodeDescription description) {
-    ManagerPart part = manager();
-    // A full heap may have ended the checks of the manager's health, so its failure is read
-    // directly.
-    Optional<String> heap = heapFailure();
-    Optional<String> cause = part == null ? Optional.empty() : heap.or(part.health()::cause);
-    if (part == null || cause.isEmpty()) {
-      return description;
-    }
-    NodeDescription broken = BrokenNotice.add(description, cause.get());
-    return heap.isPresent() || part.health().givesUpWorkers()
-        ? BrokenNotice.withdrawWorkers(broken, part.view().services(), part::hasOtherNodeFor)
-        : broken;
   }
 
   /**
@@ -464,14 +452,15 @@ public final class MemberNode implements AutoCloseable {
    *
    * @param others the service that answers the other members, which this node serves on its manager
    *     port
-   * @param ofFacade the audit trail of the already created {@code Swarm} object, in which this node
-   *     records requests
+   * @param ofCluster the host of the already created {@code Swarm} object, in whose audit trail
+   *     this node records requests
    * @param freePort closes the server that answers on the manager port while no manager runs
    */
-  public void shareWith(MeetService others, AuditTrail ofFacade, Runnable freePort) {
+  public void shareWith(MeetService others, Host ofCluster, Runnable freePort) {
     beforeListening = freePort;
     members = others;
-    audit = ofFacade;
+    facade = ofCluster;
+    audit = ofCluster.options().audit();
     awaitsFormation = true;
   }
 
@@ -643,93 +632,30 @@ public final class MemberNode implements AutoCloseable {
     return known;
   }
 
-  /**
-   * Returns a message for each problem that keeps this node from being ready, or an empty list if
-   * there is none.
-   */
-  public List<String> troubles() {
-    Optional<String> heap = heapFailure();
-    if (heap.isPresent()) {
-      return List.of(heap.get()); // Other checks could use a class whose initialization has failed.
-    }
-    ManagerPart part = manager();
-    if (isRemoved()) {
-      List<String> rivals = part == null ? List.of() : part.rivals().conflicts();
-      return Stream.concat(
-              Stream.of(rivals.isEmpty() ? OwnTasks.REMOVED : UNKNOWN_TO_RIVAL), rivals.stream())
-          .toList();
-    }
-    List<String> found = new ArrayList<>(addressTroubles());
-    if (part != null) {
-      part.logTrouble().or(part.health()::cause).ifPresent(found::add);
-      if (part.health().isUncallable()) {
-        found.add(
-            "this manager leads, but most other managers cannot call it. Check that the firewall lets them connect to "
-                + part.address()
-                + " and "
-                + part.group().address());
-      }
-      if (part.leader() == null) {
-        found.add("no manager leads the swarm, as far as this manager knows");
-        found.addAll(part.misplacedPeers());
-        found.addAll(part.rivals().conflicts());
-        newAddressAdvice(part).ifPresent(found::add);
-      }
-      if (part.logTrouble().isPresent() && !reserve.warning().isEmpty()) {
-        found.add(reserve.warning());
-      }
-    }
-    if (!agent.hasSession()) {
-      found.add("this node has no session with the leader");
-      if (!remote.refusal().isEmpty()) {
-        found.add(remote.refusal());
-      }
-    }
-    return found;
-  }
-
-  /** Returns the reason why this node needs a restart. */
-  public Optional<String> failure() {
-    ManagerPart part = manager();
-    return part == null
-        ? heapFailure()
-        : heapFailure().or(part::logFailure).or(part.health()::failure);
-  }
-
-  Optional<String> heapFailure() {
-    ManagerPart part = manager();
-    return vitalLoops
-        .failedLoop()
-        .or(() -> part == null ? Optional.empty() : part.group().loops().failedLoop())
-        .map(
-            loop ->
-                "the heap was full, and an OutOfMemoryError has interrupted the work of the thread "
-                    + loop
-                    + ". Restart the process, and give its JVM -XX:+ExitOnOutOfMemoryError");
+  public MemberTroubles troubles() {
+    return troubles;
   }
 
   boolean hasSession() {
     return agent.hasSession();
   }
 
-  /** Returns advice for a manager that has moved since a leader last recorded its address. */
-  private Optional<String> newAddressAdvice(ManagerPart part) {
-    String now = part.address().toString();
-    return Optional.ofNullable(part.view().node(identity().node()))
-        .map(Node::manager)
-        .map(Node.ManagerStatus::address)
-        .filter(known -> !known.isEmpty() && !known.equals(now) && !part.isOnlyManager())
-        .map(
-            known ->
-                "the address of this manager has changed from "
-                    + known
-                    + " to "
-                    + now
-                    + "; if all managers have new addresses, give the other nodes this address in their"
-                    + " setting 'join', and restart them with 'swarm4j restart --force'");
+  /** Returns the reason why the leader has refused a session, or an empty string. */
+  String refusal() {
+    return remote.refusal();
   }
 
-  private List<String> addressTroubles() {
+  /** Returns the warning of a nearly full disk, or an empty string. */
+  String diskWarning() {
+    return reserve.warning();
+  }
+
+  /** Returns the hosts through which the application's calls reach this node's manager. */
+  List<Host> hosts() {
+    return Stream.concat(Stream.ofNullable(facade), Stream.ofNullable(supervisor.host())).toList();
+  }
+
+  List<String> addressTroubles() {
     Optional<String> loopback = DataPlanes.loopbackProblem(settings);
     // An application's own data plane reports no data path, and may serve several nodes of one
     // host.
@@ -928,17 +854,17 @@ public final class MemberNode implements AutoCloseable {
 
   /**
    * Closes the node as {@link #close(Duration)} does, and also withdraws the job requests that
-   * {@code facade} still has queued.
+   * {@code caller} still has queued.
    *
-   * @param facade the object behind the application's {@code Swarm}, which sends its calls through
+   * @param caller the object behind the application's {@code Swarm}, which sends its calls through
    *     this node. It exists in a cluster that is formed from a list of members, and is null
    *     otherwise
    */
-  public void close(Duration limit, @Nullable Host facade) {
+  public void close(Duration limit, @Nullable Host caller) {
     closed = true;
     Closeables.runAll(
         () -> endTasks(limit),
-        () -> withdrawCalls(facade),
+        () -> withdrawCalls(caller),
         () -> withdrawCalls(supervisor.host()),
         this::handOverLeadership,
         supervisor::close,

@@ -2,6 +2,8 @@ package io.swarm4j.node.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.model.internal.Trouble;
+import io.swarm4j.model.internal.Trouble.Cause;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,9 +28,9 @@ class ManagerHealthTest {
   private final class Manager implements ManagerHealth.Subject {
     private final String id;
     private final ManagerHealth health;
-    private String fault;
+    private Cause fault;
     private boolean busy;
-    private boolean stalled;
+    private double cpuWeight = 1;
 
     Manager(String id) {
       this.id = id;
@@ -46,8 +48,17 @@ class ManagerHealthTest {
     }
 
     @Override
-    public Optional<String> fault() {
-      return Optional.ofNullable(fault);
+    public Optional<Trouble> fault() {
+      return Optional.ofNullable(fault).map(cause -> new Trouble(cause, "a fault"));
+    }
+
+    @Override
+    public double cpuWeight() {
+      return cpuWeight;
+    }
+
+    Optional<Cause> cause() {
+      return health.cause().map(Trouble::cause);
     }
 
     @Override
@@ -71,14 +82,9 @@ class ManagerHealthTest {
     }
 
     @Override
-    public boolean hasStalledDisk() {
-      return stalled;
-    }
-
-    @Override
-    public Optional<String> blockedDirection() {
+    public Optional<Trouble> blockedDirection() {
       return firewalled.contains(id) || stopped.contains(leader())
-          ? Optional.of("no entries")
+          ? Optional.of(new Trouble(Cause.NO_ENTRIES, "no entries"))
           : Optional.empty();
     }
 
@@ -108,9 +114,8 @@ class ManagerHealthTest {
     time.advance(Duration.ofHours(1));
 
     assertThat(leaders).containsExactly("a", "b", "c");
-    assertThat(a.health.cause()).contains("no entries");
+    assertThat(a.cause()).contains(Cause.NO_ENTRIES);
     assertThat(a.health.givesUpWorkers()).isTrue();
-    assertThat(a.health.failure()).isEmpty();
   }
 
   @Test
@@ -140,16 +145,15 @@ class ManagerHealthTest {
     time.advance(Duration.ofHours(1));
 
     assertThat(b.health.cause()).isEmpty();
-    assertThat(b.health.failure()).isEmpty();
     assertThat(leaders).containsExactly("a");
   }
 
   @Test
   void briefFaultsMoveNoWorker() {
     for (int round = 0; round < 10; round++) {
-      b.fault = "full";
+      b.fault = Cause.DISK_FULL;
       assertThat(time.runUntil(b.health::givesUpWorkers, Duration.ofSeconds(2))).isFalse();
-      assertThat(b.health.cause()).contains("full");
+      assertThat(b.cause()).contains(Cause.DISK_FULL);
       b.fault = null;
       time.advance(Duration.ofSeconds(1));
     }
@@ -157,8 +161,8 @@ class ManagerHealthTest {
 
   @Test
   void brokenLeaderSkipsABrokenSuccessor() {
-    a.fault = "heap";
-    b.fault = "heap";
+    a.fault = Cause.NO_HEAP;
+    b.fault = Cause.NO_HEAP;
     time.advance(Duration.ofHours(1));
 
     assertThat(leaders).containsExactly("a", "c");
@@ -166,8 +170,7 @@ class ManagerHealthTest {
 
   @Test
   void leaderWithAStalledDiskLeavesTheHandoverToItsLog() {
-    a.fault = "stalled";
-    a.stalled = true;
+    a.fault = Cause.DISK_STALLED;
     time.advance(Duration.ofMinutes(1));
 
     assertThat(leaders).containsExactly("a");
@@ -181,9 +184,26 @@ class ManagerHealthTest {
 
     time.advance(FAILOVER);
     assertThat(leaders).containsExactly("a", "b");
-    assertThat(a.health.failure()).isEmpty();
+    assertThat(a.cause()).contains(Cause.BLOCKED);
 
     time.advance(Duration.ofMinutes(5));
-    assertThat(a.health.failure()).isPresent();
+    assertThat(a.cause()).contains(Cause.BLOCKED_FOR_GOOD);
+  }
+
+  @Test
+  void managerThatIsShortOfCpuTimeIsNotBroken() {
+    a.busy = true;
+    a.cpuWeight = 0.02;
+    time.advance(Duration.ofMinutes(8));
+
+    assertThat(a.cause()).isEmpty();
+    assertThat(leaders).containsExactly("a");
+  }
+
+  @Test
+  void leaderBehindAFirewallGivesUpItsWorkersWithinTwiceTheFailoverTime() {
+    firewalled.add("a");
+
+    assertThat(time.runUntil(a.health::givesUpWorkers, FAILOVER.multipliedBy(2))).isTrue();
   }
 }

@@ -1,7 +1,9 @@
 package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.store.internal.DiskFullException;
+import io.swarm4j.model.internal.Trouble;
+import io.swarm4j.model.internal.Trouble.Cause;
+import io.swarm4j.store.internal.LogStoppedException;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,6 +69,16 @@ public final class DiskSpace {
     }
   }
 
+  /** Checks whether the disk has space, but cannot hold another file. */
+  private static boolean lacksInodes(Path directory) {
+    try {
+      Files.delete(Files.createTempFile(directory, ".free-inode", ""));
+      return false;
+    } catch (IOException refused) {
+      return free(directory) >= LEAST;
+    }
+  }
+
   /** Checks whether a failure is due to a full disk. The system's message may be translated. */
   public static boolean isFull(Path directory, Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -94,9 +106,21 @@ public final class DiskSpace {
             manager,
             directory,
             root.getMessage());
-    return isFull(directory, cause)
-        ? new DiskFullException(
-            problem + "Free some space, and the manager resumes by itself", cause)
-        : new UnavailableException(problem + "Repair the disk, and start the node again", cause);
+    if (isFull(directory, cause)) {
+      return new LogStoppedException(
+          lacksInodes(directory)
+              ? new Trouble(
+                  Cause.NO_INODES,
+                  problem
+                      + "The disk has space, but no free inode. Delete some files, and the manager resumes by itself")
+              : new Trouble(
+                  Cause.DISK_FULL, problem + "Free some space, and the manager resumes by itself"),
+          cause);
+    }
+    return Shortages.behind(manager, cause)
+        .orElseGet(
+            () ->
+                new UnavailableException(
+                    problem + "Repair the disk, and start the node again", cause));
   }
 }

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DiskWatch implements AutoCloseable {
 
-  /** The words by which the description of a stalled disk is recognized. */
-  public static final String STALLED = "has completed no write";
-
   private static final int CHECKS_PER_TIMEOUT = 6;
 
   private final Member member;

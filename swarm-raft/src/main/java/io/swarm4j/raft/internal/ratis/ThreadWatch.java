@@ -5,6 +5,7 @@ import io.swarm4j.time.Timer;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.util.Daemon;
@@ -29,13 +30,14 @@ public final class ThreadWatch {
 
   private final ThreadGroup threads;
   private final LongSupplier awaitedEntry;
+  private final DoubleSupplier cpuWeight;
   private final Loop loop;
   private final Consumer<Throwable> onFailure;
   private final UncaughtExceptionHandler handler = this::died;
   private volatile @Nullable Error fatal;
   private volatile boolean stuck;
   private long lastAwaited = -1;
-  private int checksWithoutProgress;
+  private double checksWithoutProgress;
 
   /**
    * Starts the checks, which end when the loop is closed or a failure has been reported.
@@ -43,11 +45,18 @@ public final class ThreadWatch {
    * @param threads the group in which Ratis creates the member's threads
    * @param awaitedEntry returns the index of the committed entry that must be applied next, or -1
    *     if there is none or the delay has a known cause
+   * @param cpuWeight returns the part of a check that counts, which is less than 1 if CPU time is
+   *     short
    */
   public ThreadWatch(
-      ThreadGroup threads, LongSupplier awaitedEntry, Loop loop, Consumer<Throwable> onFailure) {
+      ThreadGroup threads,
+      LongSupplier awaitedEntry,
+      DoubleSupplier cpuWeight,
+      Loop loop,
+      Consumer<Throwable> onFailure) {
     this.threads = threads;
     this.awaitedEntry = awaitedEntry;
+    this.cpuWeight = cpuWeight;
     this.loop = loop;
     this.onFailure = onFailure;
     loop.execute(this::check);
@@ -86,7 +95,10 @@ public final class ThreadWatch {
       }
     }
     long awaited = awaitedEntry.getAsLong();
-    checksWithoutProgress = awaited >= 0 && awaited == lastAwaited ? checksWithoutProgress + 1 : 0;
+    checksWithoutProgress =
+        awaited >= 0 && awaited == lastAwaited
+            ? checksWithoutProgress + cpuWeight.getAsDouble()
+            : 0;
     lastAwaited = awaited;
     stuck = checksWithoutProgress >= CHECKS_UNTIL_STUCK;
     Error error = fatal;
@@ -95,11 +107,7 @@ public final class ThreadWatch {
           new IllegalStateException(
               error != null
                   ? "a thread of its log has ended with " + error
-                  : "it has not applied entry "
-                      + awaited
-                      + " within "
-                      + checksWithoutProgress
-                      + " s",
+                  : "it has not applied entry " + awaited + " within " + CHECKS_UNTIL_FAILED + " s",
               error));
       next.cancel();
     }

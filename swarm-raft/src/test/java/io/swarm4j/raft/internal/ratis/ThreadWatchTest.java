@@ -16,8 +16,9 @@ class ThreadWatchTest {
   private final ThreadGroup threads = new ThreadGroup("member");
   private final AtomicLong awaited = new AtomicLong(-1);
   private final List<Throwable> failures = new ArrayList<>();
+  private double cpuWeight = 1;
   private final ThreadWatch watch =
-      new ThreadWatch(threads, awaited::get, time.newLoop("watch"), failures::add);
+      new ThreadWatch(threads, awaited::get, () -> cpuWeight, time.newLoop("watch"), failures::add);
 
   @Test
   void memberThatIsIdleOrCatchesUpSlowlyIsNotStuck() {
@@ -26,6 +27,14 @@ class ThreadWatchTest {
       assertThat(time.runUntil(watch::isStuck, Duration.ofSeconds(8))).isFalse();
     }
     assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void memberThatIsShortOfCpuTimeIsNotStuck() {
+    cpuWeight = 0.02;
+    awaited.set(7);
+
+    assertThat(time.runUntil(watch::isStuck, Duration.ofMinutes(8))).isFalse();
   }
 
   @Test

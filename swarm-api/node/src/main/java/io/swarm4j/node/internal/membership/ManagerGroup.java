@@ -28,6 +28,7 @@ import io.swarm4j.raft.RaftTransport;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.LogHealth;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.UnlockKey;
@@ -280,9 +281,8 @@ public final class ManagerGroup {
     return log.storedState();
   }
 
-  /** Returns the reason why this manager temporarily cannot write its log, or empty if it can. */
-  public Optional<String> trouble() {
-    return log.trouble();
+  public LogHealth health() {
+    return LogHealth.of(log);
   }
 
   /**
