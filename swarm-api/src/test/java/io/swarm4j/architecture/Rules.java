@@ -36,6 +36,7 @@ final class Rules {
     "java..",
     "javax.crypto..",
     "javax.naming..",
+    "javax.net.ssl..",
     "javax.security..",
     "org.jspecify.annotations..",
     "io.soabase.recordbuilder.."
@@ -271,7 +272,7 @@ final class Rules {
   static ArchRule onlyListedClassesAccessAllScopes() {
     return CompositeArchRule.of(
             onlyCall(
-                "RequestReceipts|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
+                "RequestReceipts|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes|InternalRecords|WriterWarnings|NodeProcess",
                 Confinement.class,
                 "whole"))
         .and(

@@ -2,13 +2,13 @@ package io.swarm4j.dispatcher;
 
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.orchestrator.internal.StorageFencing;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.Store;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
-import io.swarm4j.volume.internal.StorageFencing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

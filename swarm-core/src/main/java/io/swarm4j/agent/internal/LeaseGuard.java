@@ -2,7 +2,6 @@ package io.swarm4j.agent.internal;
 
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Reason;
-import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,13 +79,6 @@ public final class LeaseGuard {
   /** Checks whether a task has a guard on this machine, whichever process has started it. */
   public static boolean isGuarded(MarkedProcesses task) {
     return GuardProcess.shellsOf(task).findAny().isPresent();
-  }
-
-  /** Kills the marked processes of a task, and blocks until none is left. */
-  public static void killAll(MarkedProcesses task) throws InterruptedException {
-    while (task.kill()) {
-      Times.sleep(POLL_MILLIS);
-    }
   }
 
   /** Ends the guards that any process has started for a task, without killing the task. */

@@ -67,7 +67,7 @@ public record MarkedProcesses(String file, String mark, String variable, String 
   }
 
   /** Sends SIGKILL to all marked processes, and returns whether there were any. */
-  boolean kill() {
+  public boolean kill() {
     List<ProcessHandle> found = find();
     found.forEach(ProcessHandle::destroyForcibly);
     return !found.isEmpty();

@@ -11,6 +11,7 @@ import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.time.internal.Times;
 import io.swarm4j.volume.internal.SharedStorage;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, boolean adopted) {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerFence.class);
+  private static final long KILL_PAUSE_MILLIS = 100;
 
   /** Returns the fence of a container from a previous run of the node. */
   static ContainerFence ofAdopted(
@@ -53,14 +55,23 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
       return;
     }
     for (MarkedProcesses container : LeaseGuard.guardedContainers()) {
-      if (container.folder().startsWith(tools.description().identity().root() + "/")) {
+      // An engine inside a container can have a root of the same name, whose folders are not here.
+      if (container.folder().startsWith(tools.description().identity().root() + "/")
+          && Files.isDirectory(Path.of(container.folder()))) {
         try {
           tools.onEngine().inspect(container.mark());
         } catch (NotFoundException forgotten) {
-          LeaseGuard.killAll(container);
+          killAll(container);
           LeaseGuard.dismissAll(container);
         }
       }
+    }
+  }
+
+  /** Kills the processes of a container, and blocks until none is left. */
+  private static void killAll(MarkedProcesses container) throws InterruptedException {
+    while (container.kill()) {
+      Times.sleep(KILL_PAUSE_MILLIS);
     }
   }
 
@@ -97,7 +108,7 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
             .call(
                 () -> {
                   guard.finish();
-                  LeaseGuard.killAll(processes(container));
+                  killAll(processes(container));
                   ended.run();
                   return true;
                 });
@@ -106,7 +117,7 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
   /** Ends the guards of a container that has been removed. */
   void removed(String container) throws InterruptedException {
     if (isGuarded()) {
-      LeaseGuard.killAll(processes(container));
+      killAll(processes(container));
       guard.dismiss();
       LeaseGuard.dismissAll(processes(container));
     }

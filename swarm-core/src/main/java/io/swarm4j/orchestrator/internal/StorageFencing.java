@@ -1,4 +1,4 @@
-package io.swarm4j.volume.internal;
+package io.swarm4j.orchestrator.internal;
 
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
@@ -12,6 +12,9 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
+import io.swarm4j.volume.internal.SingleWriters;
+import io.swarm4j.volume.internal.StorageClaims;
+import io.swarm4j.volume.internal.TaskGrants;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
