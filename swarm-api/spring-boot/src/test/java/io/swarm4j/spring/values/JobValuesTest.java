@@ -303,7 +303,10 @@ class JobValuesTest {
         type("duration", "PT1M30S", r -> Duration.ofNanos(r.nextLong())),
         type("period", "P1Y2D", r -> Period.of(r.nextInt(99), -r.nextInt(99), r.nextInt(99))),
         type("longs", "1,2", r -> r.longs(r.nextInt(4)).boxed().toList()),
-        type("uuids", "123e4567-e89b-12d3-a456-426614174000", r -> Set.of(uuid(r), uuid(r))),
+        type(
+            "uuids",
+            "123e4567-e89b-12d3-a456-426614174000",
+            r -> Set.copyOf(List.of(uuid(r), uuid(r)))),
         type("ints", "1, 2", r -> r.ints(r.nextInt(4)).toArray()),
         type(
             "dates",
