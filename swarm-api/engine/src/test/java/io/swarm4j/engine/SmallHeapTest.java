@@ -184,6 +184,8 @@ class SmallHeapTest {
       process =
           TestJvm.of(SmallManager.class)
               .options("-Xmx128m", "-XX:+ExitOnOutOfMemoryError", collector)
+              // Filling a heap takes so much work that the optimizing compiler pays.
+              .options("-XX:TieredStopAtLevel=4")
               .arguments(arguments)
               .process()
               .redirectErrorStream(true)

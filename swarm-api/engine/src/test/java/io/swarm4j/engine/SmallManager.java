@@ -118,15 +118,15 @@ final class SmallManager {
         return swarm.await(view -> view.services().isEmpty(), LIMIT) ? "removed" : "not removed";
       }
       default -> {
-        if (command.startsWith("operator ")) {
-          String outcome;
-          // Retry, because after a rejection the heap is measured again only some seconds later.
-          do {
-            outcome = fill(List.of(swarm), command.substring("operator ".length()));
-          } while (outcome.startsWith("0 rounds") && !swarm.await(view -> false, RETRY));
-          return outcome;
-        }
-        return fill(names.stream().map(swarm.scopes()::open).toList(), command);
+        boolean asOperator = command.startsWith("operator ");
+        List<Swarm> callers =
+            asOperator ? List.of(swarm) : names.stream().map(swarm.scopes()::open).toList();
+        String outcome;
+        // Retry, because after a rejection the heap is measured again only some seconds later.
+        do {
+          outcome = fill(callers, command.replaceFirst("^operator ", ""));
+        } while (outcome.startsWith("0 rounds") && !swarm.await(view -> false, RETRY));
+        return outcome;
       }
     }
   }
