@@ -109,7 +109,7 @@ public final class BuildReport {
         out.println(SLOW);
       }
       out.println(INTEGRATION);
-      out.println("The command .ci/run runs everything.");
+      out.println("The command .ci/run all runs everything.");
     }
   }
 }
