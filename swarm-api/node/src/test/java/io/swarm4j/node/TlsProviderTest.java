@@ -6,6 +6,7 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
+import io.swarm4j.testing.Repetitions;
 import io.swarm4j.testing.Surroundings;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the choice of the TLS implementation. A system property makes it, so each case has a JVM.
@@ -74,17 +75,21 @@ class TlsProviderTest {
             "refused: the system property swarm4j.tls.provider is 'openssl'; set it to jdk or");
   }
 
+  static List<String> applicationSettings() {
+    List<String> all =
+        List.of(
+            "jdk.tls.client.protocols=TLSv1.2 jdk.tls.server.protocols=TLSv1.2"
+                + " jdk.tls.client.cipherSuites=TLS_RSA_WITH_AES_128_CBC_SHA"
+                + " jdk.tls.server.cipherSuites=TLS_RSA_WITH_AES_128_CBC_SHA"
+                + " jdk.tls.namedGroups=secp256r1 jdk.tls.server.enableSessionTicketExtension=false",
+            "provider=org.conscrypt.OpenSSLProvider",
+            "provider=org.bouncycastle.jce.provider.BouncyCastleProvider",
+            "jdk.tls.client.protocols=TLSv1.2 swarm4j.tls.provider=boringssl");
+    return Repetitions.of(all.subList(0, 2), all);
+  }
+
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "jdk.tls.client.protocols=TLSv1.2 jdk.tls.server.protocols=TLSv1.2 https.protocols=TLSv1.2"
-            + " jdk.tls.client.cipherSuites=TLS_RSA_WITH_AES_128_CBC_SHA"
-            + " jdk.tls.server.cipherSuites=TLS_RSA_WITH_AES_128_CBC_SHA"
-            + " jdk.tls.namedGroups=secp256r1 jdk.tls.server.enableSessionTicketExtension=false",
-        "provider=org.conscrypt.OpenSSLProvider",
-        "provider=org.bouncycastle.jce.provider.BouncyCastleProvider",
-        "jdk.tls.client.protocols=TLSv1.2 swarm4j.tls.provider=boringssl"
-      })
+  @MethodSource("applicationSettings")
   void membersWriteWithTheApplicationsTlsSettings(String settings) throws Exception {
     Surroundings.require(
         !settings.contains("conscrypt") || System.getProperty("os.arch").matches("amd64|x86_64"),
@@ -93,13 +98,17 @@ class TlsProviderTest {
     assertThat(OwnJvm.run(Members.class, root, properties(settings))).contains("3 nodes with");
   }
 
+  static List<String> forbiddingSettings() {
+    List<String> all =
+        List.of(
+            "disabled=TLSv1.3",
+            "disabled=TLS_CHACHA20_POLY1305_SHA256,TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384",
+            "jdk.tls.client.SignatureSchemes=rsa_pss_rsae_sha256");
+    return Repetitions.of(all.subList(0, 1), all);
+  }
+
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "disabled=TLSv1.3",
-        "disabled=TLS_CHACHA20_POLY1305_SHA256,TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384",
-        "jdk.tls.client.SignatureSchemes=rsa_pss_rsae_sha256"
-      })
+  @MethodSource("forbiddingSettings")
   void policyThatForbidsWhatNodesNeedIsAnErrorAtTheStart(String setting) throws Exception {
     assertThat(OwnJvm.run(ForbiddenTls.class, root, properties(setting)))
         .contains(
