@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [fast, full, integration, spring, systemd, samples, kubernetes, windows, storage, kernel]
+        part: [fast, full, integration, spring, tools, systemd, samples, kubernetes, windows, storage, kernel]
     runs-on: ubuntu-latest
     timeout-minutes: ${{ (github.event_name == 'schedule' || inputs.weekly) && 330 || 150 }} # The weekly variants take hours.
     env:
