@@ -31,7 +31,9 @@ final class ProgressProbe implements ProgressWatch.Subject {
 
   @Override
   public boolean hasLeader() {
-    return !node.awaitsFormation() && part.leader() != null;
+    return !node.awaitsFormation()
+        && part.leader() != null
+        && part.group().voters().contains(part.id().toString());
   }
 
   @Override

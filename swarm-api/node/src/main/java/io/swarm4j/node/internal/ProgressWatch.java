@@ -41,7 +41,7 @@ final class ProgressWatch {
   interface Subject {
     Duration failover();
 
-    /** Checks whether the manager knows a leader. */
+    /** Checks whether the manager votes and knows a leader. */
     boolean hasLeader();
 
     /**
