@@ -117,6 +117,10 @@ final class SmallManager {
         swarm.configs().list().forEach(each -> swarm.configs().remove(each.spec().name()));
         return swarm.await(view -> view.services().isEmpty(), LIMIT) ? "removed" : "not removed";
       }
+      case "replicas" -> {
+        // A single one of these services is too large, so no round can ever succeed.
+        return fill(names.stream().map(swarm.scopes()::open).toList(), command);
+      }
       default -> {
         boolean asOperator = command.startsWith("operator ");
         List<Swarm> callers =
