@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.internal.FormerTexts;
 import java.time.Instant;
 
 /**
@@ -12,13 +13,6 @@ import java.time.Instant;
  * @param since the time at which the node entered this state
  */
 public record NodeStatus(NodeState state, String message, String address, Instant since) {
-
-  /**
-   * The status message of a node that is down and whose lease has expired. The lease is the node's
-   * time-limited permission to run tasks that must never overlap with their replacements.
-   * Heartbeats renew the lease. Once it has expired, the node must have stopped those tasks.
-   */
-  private static final String LEASE_EXPIRED = "heartbeat failure: its lease has expired";
 
   /**
    * {@return whether the node is down because its lease has expired} The lease is a time-limited
@@ -33,7 +27,7 @@ public record NodeStatus(NodeState state, String message, String address, Instan
    * @since 0.3.0
    */
   public boolean isLeaseExpired() {
-    return state == NodeState.DOWN && message.equals(LEASE_EXPIRED);
+    return state == NodeState.DOWN && FormerTexts.isLeaseExpired(message);
   }
 
   /**
@@ -43,7 +37,7 @@ public record NodeStatus(NodeState state, String message, String address, Instan
    * @since 0.3.0
    */
   public NodeStatus withLeaseExpired(Instant at) {
-    return to(NodeState.DOWN, LEASE_EXPIRED, state == NodeState.DOWN ? since : at);
+    return to(NodeState.DOWN, FormerTexts.LEASE_EXPIRED, state == NodeState.DOWN ? since : at);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.FormerTexts;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,6 @@ public record TaskStatus(
     @Nullable ContainerStatus container,
     @Nullable TaskHealth health)
     implements TaskStatusBuilder.With {
-  private static final String STOPPING = "stopping";
 
   /**
    * Creates a status. In any state other than {@link TaskState#RUNNING}, a null reason is replaced
@@ -122,7 +122,8 @@ public record TaskStatus(
    */
   public TaskStatus stopping(Instant since, String why) {
     Instant begin = isStopping() ? at : since;
-    return new TaskStatus(state, begin, STOPPING, why, new Reason.Stopped(why), container, health);
+    return new TaskStatus(
+        state, begin, FormerTexts.STOPPING, why, new Reason.Stopped(why), container, health);
   }
 
   /**
@@ -132,7 +133,7 @@ public record TaskStatus(
    * @since 0.3.0
    */
   public boolean isStopping() {
-    return !state.isTerminal() && STOPPING.equals(message);
+    return !state.isTerminal() && FormerTexts.isStopping(message);
   }
 
   /**

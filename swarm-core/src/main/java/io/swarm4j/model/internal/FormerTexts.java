@@ -30,6 +30,12 @@ public final class FormerTexts {
   /** The explanation with which a node reports its shutdown, and which the leader repeats. */
   public static final String SHUT_DOWN = "the node was shut down";
 
+  /** The message of a task that has stopped working, but cannot finish yet. */
+  public static final String STOPPING = "stopping";
+
+  /** The message of a node that is down and whose lease has expired. */
+  public static final String LEASE_EXPIRED = "heartbeat failure: its lease has expired";
+
   private FormerTexts() {}
 
   /** Checks whether a status in the form of 0.8.0 says that the task waits for its storage. */
@@ -51,6 +57,16 @@ public final class FormerTexts {
   /** Checks whether an error text says that the task's container was started again. */
   public static boolean isStartedAgain(String error) {
     return error.equals(STARTED_AGAIN);
+  }
+
+  /** Checks whether the message of a task's status says that the task is stopping. */
+  public static boolean isStopping(String message) {
+    return STOPPING.equals(message);
+  }
+
+  /** Checks whether the message of a node's status says that the node's lease has expired. */
+  public static boolean isLeaseExpired(String message) {
+    return LEASE_EXPIRED.equals(message);
   }
 
   /** Checks whether a message of a node or a leader of 0.8.0 is about the node's shutdown. */
