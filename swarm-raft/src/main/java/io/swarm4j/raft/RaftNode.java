@@ -23,6 +23,7 @@ import io.swarm4j.raft.internal.ratis.QuorumCheck;
 import io.swarm4j.raft.internal.ratis.RatisDisk;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
 import io.swarm4j.raft.internal.ratis.RatisInternals;
+import io.swarm4j.raft.internal.ratis.RoleThreads;
 import io.swarm4j.raft.internal.ratis.SharedThreads;
 import io.swarm4j.raft.internal.ratis.Shortages;
 import io.swarm4j.raft.internal.ratis.StaleVoters;
@@ -37,6 +38,8 @@ import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.CpuShare;
 import io.swarm4j.time.internal.Failures;
+import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.time.internal.RealThread;
 import io.swarm4j.time.internal.ThreadStarts;
 import java.io.IOException;
 import java.time.Duration;
@@ -100,6 +103,7 @@ final class RaftNode implements AutoCloseable {
   private Runnable cleanup = () -> {};
   private @Nullable RaftServer server;
   private volatile @Nullable Division division;
+  private @Nullable RoleThreads roleThreads;
   private volatile @Nullable QuorumCheck quorum;
   private volatile @Nullable ThreadWatch threadWatch;
   private final AtomicReference<@Nullable UnavailableException> lost = new AtomicReference<>();
@@ -210,6 +214,8 @@ final class RaftNode implements AutoCloseable {
       }
       built.start();
       Division own = Division.of(built.getDivision(group));
+      RoleThreads ofRole = new RoleThreads(own.ratis());
+      roleThreads = ofRole;
       Loop watching = options.time().newLoop("swarm-raft-" + options.id() + "-watch");
       retries = watching;
       BlockingWork reads =
@@ -219,7 +225,8 @@ final class RaftNode implements AutoCloseable {
       division = own;
       known.begin(own::lastCommitted);
       addCleanup(
-          new MemberWatch(() -> MemberFile.isMissing(options.directory()), own, watching, events)
+          new MemberWatch(
+                  () -> MemberFile.isMissing(options.directory()), own, ofRole, watching, events)
               ::close);
       Loop disk = options.time().newLoop("swarm-raft-" + options.id() + "-disk");
       addCleanup(
@@ -231,7 +238,10 @@ final class RaftNode implements AutoCloseable {
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         Loop loop = options.time().newLoop("swarm-raft-" + options.id() + "-peers");
         OpenConnections open =
-            new OpenConnections(new PeerConnections(built, group, own), inbound, loop);
+            new OpenConnections(
+                new PeerConnections(built, group, own, () -> tcp.addresses().all().keySet()),
+                inbound,
+                loop);
         addCleanup(open::close);
         addCleanup(tcp.addresses().onMove(open::moved));
         RatisFollower follower = new RatisFollower(built, own, tcp.addresses()::find);
@@ -397,6 +407,9 @@ final class RaftNode implements AutoCloseable {
 
     @Override
     public void closedInGroup() {
+      if (closing || hasFailed()) {
+        return;
+      }
       fail(
           Shortages.now(options.id(), options.time())
               .orElseGet(
@@ -717,6 +730,10 @@ final class RaftNode implements AutoCloseable {
     if (options.transport() instanceof RaftTransport.InJvm jvm) {
       // Leave the network first, because a closing server logs each incoming call as an error.
       jvm.network().leave(options.id(), open);
+    }
+    while (roleThreads != null && !roleThreads.startMissing()) {
+      RealThread.sleepUntil(
+          options.time(), MonotonicTime.now(options.time()).plus(ThreadStarts.RETRY));
     }
     try {
       open.close();

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -53,10 +54,18 @@ final class ThreeMembers implements AutoCloseable {
 
   /** Starts the stopped members, restarts those that ask for it, and waits until all take part. */
   void heal() {
+    heal(failure -> {});
+  }
+
+  /** Heals the cluster, and passes on the reason for each restart. */
+  void heal(Consumer<String> restarts) {
     eventually(
         () -> {
           for (int member = 0; member < nodes.length; member++) {
             if (nodes[member] == null || nodes[member].failure().isPresent()) {
+              if (nodes[member] != null) {
+                nodes[member].failure().ifPresent(restarts);
+              }
               stop(member);
               start(member);
             }

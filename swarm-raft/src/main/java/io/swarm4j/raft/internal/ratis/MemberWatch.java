@@ -8,13 +8,15 @@ import org.apache.ratis.util.LifeCycle;
 /**
  * Periodically checks a running member for two failures that Ratis does not report. The member's
  * directory may have been deleted, so that it writes to files that can never be reopened, or Ratis
- * may have closed the member. Each check also reports the progress of the log.
+ * may have closed the member. Each check also reports the progress of the log, and starts the
+ * threads that the member lacks.
  */
 public final class MemberWatch implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(500);
 
   private final BooleanSupplier deleted;
   private final Division division;
+  private final RoleThreads threads;
   private final Loop loop;
   private final Findings findings;
 
@@ -48,9 +50,15 @@ public final class MemberWatch implements AutoCloseable {
    * @param deleted checks whether the member's directory has been deleted
    * @param loop the loop on which the checks run; it is closed together with this watch
    */
-  public MemberWatch(BooleanSupplier deleted, Division division, Loop loop, Findings findings) {
+  public MemberWatch(
+      BooleanSupplier deleted,
+      Division division,
+      RoleThreads threads,
+      Loop loop,
+      Findings findings) {
     this.deleted = deleted;
     this.division = division;
+    this.threads = threads;
     this.loop = loop;
     this.findings = findings;
     loop.schedule(PERIOD, this::check);
@@ -65,6 +73,7 @@ public final class MemberWatch implements AutoCloseable {
     } else if (state == LifeCycle.State.CLOSED) {
       findings.closedOutsideGroup();
     } else {
+      threads.startMissing();
       findings.committedUpTo(
           Math.min(division.lastCommitted(), division.ratis().getRaftLog().getFlushIndex()));
       loop.schedule(PERIOD, this::check);

@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
  * a third of its processor time on the probes. It is also probed whenever a connection to this
  * member's server opens or closes. Followers connect to each other, so that happens when a peer
  * starts or exits.
+ *
+ * <p>A connection that gRPC has given up for ever is replaced in every role, because Ratis keeps
+ * it.
  */
 public final class OpenConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OpenConnections.class);
@@ -67,6 +70,9 @@ public final class OpenConnections implements AutoCloseable {
      */
     List<String> voters();
 
+    /** Returns the members whose connections can never carry a call again. */
+    List<String> unusable();
+
     /**
      * Sends a request without side effects to a member, and returns a stage that completes when the
      * member replies.
@@ -97,6 +103,8 @@ public final class OpenConnections implements AutoCloseable {
     if (inbound.changed.getAndSet(false)) {
       probedAt.clear();
     }
+    SharedThreads.startMissing();
+    wires.unusable().forEach(member -> drop(member, new IOException("gRPC has given it up")));
     long now = loop.nanoTime();
     List<String> voters = wires.voters();
     probedAt.keySet().retainAll(voters);

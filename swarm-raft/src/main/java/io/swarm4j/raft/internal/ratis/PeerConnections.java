@@ -1,9 +1,12 @@
 package io.swarm4j.raft.internal.ratis;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -14,12 +17,16 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerRpcWithProxy;
 
 /**
  * An adapter that lets {@link OpenConnections} use and reset a Ratis server's connections to its
  * peers.
+ *
+ * @param known supplies the ids of all members with an address, including those that are joining
  */
-public record PeerConnections(RaftServer server, RaftGroupId group, Division division)
+public record PeerConnections(
+    RaftServer server, RaftGroupId group, Division division, Supplier<Set<String>> known)
     implements OpenConnections.Connections {
 
   @Override
@@ -34,6 +41,32 @@ public record PeerConnections(RaftServer server, RaftGroupId group, Division div
         .map(RaftPeerId::toString)
         .filter(id -> !id.equals(leader))
         .toList();
+  }
+
+  @Override
+  public List<String> unusable() {
+    return known.get().stream().filter(this::hasPanicked).toList();
+  }
+
+  private boolean hasPanicked(String member) {
+    RaftPeerId peer = RaftPeerId.valueOf(member);
+    if (peer.equals(server.getId())
+        || !(server.getServerRpc() instanceof RaftServerRpcWithProxy<?, ?> rpc)) {
+      return false;
+    }
+    RatisInternals ratis = RatisInternals.resolve();
+    try {
+      Object client = rpc.getProxies().getProxy(peer);
+      for (Field field : ratis.channelsOfPeer) {
+        Object channel = field.get(client);
+        if (channel != null && ratis.hasPanicked(channel)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException | IllegalAccessException | RuntimeException closedOrNotRegisteredYet) {
+      return false;
+    }
   }
 
   /**

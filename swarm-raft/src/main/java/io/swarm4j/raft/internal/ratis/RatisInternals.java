@@ -11,6 +11,7 @@ import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.netty.util.concurrent.GlobalEventExecutor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,7 @@ public final class RatisInternals {
 
   private static final String THIRD_PARTY = "ratis-thirdparty-misc";
   private static final String SERVER = "org.apache.ratis.server.";
+  private static final String GRPC = "org.apache.ratis.thirdparty.io.grpc.internal.";
   private static final String REMEDY =
       "Use Ratis "
           + TESTED
@@ -46,6 +48,20 @@ public final class RatisInternals {
   final Method persistMetadata;
   final Field metaFile;
   final Field metaFileReference;
+  final Field role;
+  final Field electionTimer;
+  final Field election;
+  final Field electionThread;
+  final Field leadership;
+  final Field eventProcessor;
+  final Field appenders;
+  final Field appenderRunner;
+  final Field appenderThread;
+  final Field appenderState;
+  final Field threadOfNetty;
+  final List<Field> channelsOfPeer;
+  private final Field wrappedChannel;
+  private final Field panicMode;
 
   RatisInternals(ClassLoader loader) {
     try {
@@ -63,8 +79,40 @@ public final class RatisInternals {
       metaFile =
           open(loader.loadClass(SERVER + "storage.RaftStorageImpl").getDeclaredField("metaFile"));
       metaFileReference = open(metaFile.getType().getDeclaredField("ref"));
+      role = open(server.getDeclaredField("role"));
+      electionTimer = open(role.getType().getDeclaredField("followerState"));
+      election = open(role.getType().getDeclaredField("leaderElection"));
+      electionThread =
+          open(loader.loadClass(SERVER + "impl.LeaderElection").getDeclaredField("daemon"));
+      leadership = open(role.getType().getDeclaredField("leaderState"));
+      Class<?> leader = loader.loadClass(SERVER + "impl.LeaderStateImpl");
+      eventProcessor = open(leader.getDeclaredField("processor"));
+      appenders = open(leader.getDeclaredField("senders"));
+      appenderRunner =
+          open(loader.loadClass(SERVER + "leader.LogAppenderBase").getDeclaredField("daemon"));
+      appenderThread = open(appenderRunner.getType().getDeclaredField("daemon"));
+      appenderState = open(appenderRunner.getType().getDeclaredField("lifeCycle"));
+      threadOfNetty = open(GlobalEventExecutor.class.getDeclaredField("thread"));
+      Class<?> peer = loader.loadClass("org.apache.ratis.grpc.server.GrpcServerProtocolClient");
+      channelsOfPeer =
+          List.of(open(peer.getDeclaredField("channel")), open(peer.getDeclaredField("hbChannel")));
+      wrappedChannel =
+          open(loader.loadClass(GRPC + "ForwardingManagedChannel").getDeclaredField("delegate"));
+      panicMode = open(loader.loadClass(GRPC + "ManagedChannelImpl").getDeclaredField("panicMode"));
     } catch (ReflectiveOperationException | RuntimeException | LinkageError missing) {
       throw unsupported(missing);
+    }
+  }
+
+  /**
+   * Checks whether a channel of gRPC refuses all calls for ever. gRPC puts a channel into that
+   * state after any error in its bookkeeping, such as a thread that could not be started.
+   */
+  public boolean hasPanicked(Object channel) {
+    try {
+      return panicMode.getBoolean(wrappedChannel.get(channel));
+    } catch (IllegalAccessException closed) {
+      throw unsupported(closed);
     }
   }
 

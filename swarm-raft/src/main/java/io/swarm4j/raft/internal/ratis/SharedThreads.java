@@ -1,5 +1,6 @@
 package io.swarm4j.raft.internal.ratis;
 
+import io.swarm4j.time.internal.ThreadStarts;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
 import org.apache.ratis.thirdparty.io.netty.util.concurrent.FastThreadLocal;
+import org.apache.ratis.thirdparty.io.netty.util.concurrent.GlobalEventExecutor;
 import org.apache.ratis.util.BatchLogger;
 import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeoutTimer;
@@ -65,6 +67,22 @@ public final class SharedThreads {
    */
   public static void leaveCallingThread() {
     FastThreadLocal.removeAll();
+  }
+
+  /**
+   * Starts the thread of Netty's global executor, if Netty has tried that in vain. Netty never
+   * tries again, and each later shutdown of an event loop in this JVM would wait for its timeout.
+   */
+  static void startMissing() {
+    try {
+      if (RatisInternals.resolve().threadOfNetty.get(GlobalEventExecutor.INSTANCE)
+              instanceof Thread thread
+          && thread.getState() == Thread.State.NEW) {
+        ThreadStarts.tryStart(thread);
+      }
+    } catch (IllegalAccessException | IllegalThreadStateException startedMeanwhile) {
+      LOG.debug("the thread of Netty's global executor is left alone", startedMeanwhile);
+    }
   }
 
   private static synchronized void release() {

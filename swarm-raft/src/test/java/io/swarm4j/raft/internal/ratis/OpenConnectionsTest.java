@@ -87,6 +87,16 @@ class OpenConnectionsTest {
   }
 
   @Test
+  void leaderReplacesAConnectionThatCanNeverWorkAgain() {
+    wires.voters = List.of();
+    wires.unusable.add("b");
+
+    time.advance(Duration.ofSeconds(5));
+
+    assertThat(wires.dropped).containsExactly("b");
+  }
+
+  @Test
   void nothingIsTouchedOnceItIsClosed() {
     time.settle();
     connections.close();
@@ -101,7 +111,13 @@ class OpenConnectionsTest {
     final List<String> touched = new ArrayList<>();
     final List<String> dropped = new ArrayList<>();
     final Set<String> down = new TreeSet<>();
+    final Set<String> unusable = new TreeSet<>();
     List<String> voters = List.of("b", "c");
+
+    @Override
+    public List<String> unusable() {
+      return List.copyOf(unusable);
+    }
 
     @Override
     public List<String> voters() {
@@ -119,6 +135,7 @@ class OpenConnectionsTest {
     @Override
     public void drop(String member, Throwable why) {
       dropped.add(member);
+      unusable.remove(member);
     }
   }
 }

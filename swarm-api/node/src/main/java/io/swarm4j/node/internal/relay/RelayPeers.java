@@ -5,6 +5,7 @@ import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.raft.internal.ratis.RatisInternals;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
@@ -54,8 +55,8 @@ final class RelayPeers implements AutoCloseable {
    * Creates an empty pool.
    *
    * @param lost is called when the connection to a node has been lost
-   * @param replaced is called when the channel to a node has been replaced by a channel with new
-   *     credentials
+   * @param replaced is called when the channel to a node has been replaced, because the credentials
+   *     are new or gRPC has given up the channel
    */
   RelayPeers(
       OwnCredentials own,
@@ -114,16 +115,19 @@ final class RelayPeers implements AutoCloseable {
   private void maintainChannels() {
     loop.schedule(PERIOD, this::maintainChannels);
     NodeCredentials present = own.credentials();
-    if (present.equals(used)) {
-      // Resets gRPC's reconnect backoff, which would otherwise grow to minutes.
-      channels.values().forEach(ManagedChannel::resetConnectBackoff);
-      return;
-    }
+    boolean renewed = !present.equals(used);
     used = present;
-    for (Peer peer : Set.copyOf(channels.keySet())) {
-      end(channels.put(peer, connect(peer)));
-      replaced.accept(peer);
-    }
+    Map.copyOf(channels)
+        .forEach(
+            (peer, channel) -> {
+              if (renewed || RatisInternals.resolve().hasPanicked(channel)) {
+                end(channels.put(peer, connect(peer)));
+                replaced.accept(peer);
+              } else {
+                // Resets gRPC's reconnect backoff, which would otherwise grow to minutes.
+                channel.resetConnectBackoff();
+              }
+            });
   }
 
   private void end(@Nullable ManagedChannel channel) {
