@@ -24,6 +24,7 @@
     <module>clients</module>
     <module>failover</module>
     <module>../tools/fixtures/everything</module>
+    <module>../tools/fixtures/java-runtimes</module>
     <module>../tools/fixtures/modular</module>
     <module>../tools/fixtures/libraries</module>
     <module>../tools/fixtures/spring-boot-4</module>
