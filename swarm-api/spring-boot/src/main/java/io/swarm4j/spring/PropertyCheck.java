@@ -37,13 +37,16 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 final class PropertyCheck {
   private static final String ROOT = "swarm4j";
   private static final String CLUSTER = "cluster.";
-  private static final List<String> KNOWN =
+
+  /** The names of all properties below {@code swarm4j}, without that prefix. */
+  static final List<String> KNOWN =
       Stream.of(
               names("", SwarmProperties.class),
               names("", WorkerProperties.class),
               names(CLUSTER, ClusterProperties.class))
           .flatMap(names -> names)
           .toList();
+
   private static final Set<String> SWITCHES =
       Set.of("enabled", "workers.enabled", "scheduling.enabled");
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+}");
