@@ -581,7 +581,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       entry.run();
       file.save(Phase.FORMING, members);
       phase = Phase.FORMING;
-    } catch (RuntimeException failed) {
+    } catch (RuntimeException | Error failed) {
       if (!closing && mayBeVoter()) {
         // Formation confirms the node if it runs, and otherwise resumes it.
         storedGroup = readGroup();
@@ -629,7 +629,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
           try {
             stopListening();
             resumeNode();
-          } catch (RuntimeException failed) {
+          } catch (RuntimeException | Error failed) {
             listen();
             throw failed;
           }
