@@ -36,7 +36,7 @@ public final class LabelWarnings {
     add(SERVICE, "lb.", "algorithm drain proxy-protocol proxy-protocol-in same-node-first");
     add(SERVICE, "lb.", "stickiness max-connections max-per-backend idle-timeout slow-start");
     add(SERVICE, "", "dns.members scopes.router on-disconnect storage.single-writer");
-    add(SERVICE, "", "worker worker.version worker.declaration worker.seen");
+    add(SERVICE, "", "worker worker.version worker.declaration worker.seen worker.paused");
     add(NODE, "", "pool reserved.cpus reserved.memory cpu.overcommit drain.timeout");
     add(NODE, "", "drained-until-restart replaced fenced");
   }
