@@ -106,7 +106,7 @@ final class FailingThreadStarts {
                 : failures.isEmpty() ? "correct" : "correct after " + failures;
     System.out.println(
         "outcome of " + operation + ", " + place + ", " + occurrence + ": " + outcome);
-    catchThrowable(() -> LocalFiles.deleteTree(root));
+    LocalFiles.deleteTree(root);
     return failure == null;
   }
 
