@@ -52,7 +52,7 @@ public final class Adoption {
    */
   public Adoption scanContainers() {
     try {
-      ContainerFence.killForgotten(tools);
+      ForgottenContainers.kill(tools, server.owned()::isOwn);
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
       throw new UnavailableException("the Docker runtime is closing", closing);

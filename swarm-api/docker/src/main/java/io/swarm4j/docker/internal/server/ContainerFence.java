@@ -38,38 +38,20 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
   /** Returns the fence of a container from a previous run of the node. */
   static ContainerFence ofAdopted(
       ContainerTools tools, LeaseGuard guard, InspectContainerResponse found) {
-    // Only fenced tasks get a token.
     boolean fenced =
         Stream.ofNullable(found.getConfig().getEnv())
             .flatMap(Stream::of)
-            .anyMatch(entry -> entry.startsWith("SWARM_FENCING_TOKEN="));
+            .anyMatch(ContainerFence::isToken);
     return new ContainerFence(tools, guard, false, fenced);
   }
 
-  /**
-   * Kills the guarded containers that the engine has forgotten while the node had no process. The
-   * node would otherwise report their tasks as gone.
-   */
-  static void killForgotten(ContainerTools tools) throws InterruptedException {
-    if (tools.description().process() == 0) {
-      return;
-    }
-    for (MarkedProcesses container : LeaseGuard.guardedContainers()) {
-      // An engine inside a container can have a root of the same name, whose folders are not here.
-      if (container.folder().startsWith(tools.description().identity().root() + "/")
-          && Files.isDirectory(Path.of(container.folder()))) {
-        try {
-          tools.onEngine().inspect(container.mark());
-        } catch (NotFoundException forgotten) {
-          killAll(container);
-          LeaseGuard.dismissAll(container);
-        }
-      }
-    }
+  /** Checks whether an entry of the environment is the token, which only fenced tasks get. */
+  static boolean isToken(String variable) {
+    return variable.startsWith("SWARM_FENCING_TOKEN=");
   }
 
   /** Kills the processes of a container, and blocks until none is left. */
-  private static void killAll(MarkedProcesses container) throws InterruptedException {
+  static void killAll(MarkedProcesses container) throws InterruptedException {
     while (container.kill()) {
       Times.sleep(KILL_PAUSE_MILLIS);
     }
