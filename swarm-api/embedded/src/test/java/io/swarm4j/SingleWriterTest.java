@@ -297,6 +297,10 @@ class SingleWriterTest {
 
     assertThat(runningOnMachines()).isZero();
     assertThat(explain("db")).contains("the leader has no fence command", "docker node rm --force");
+    assertThat(WriterWarnings.findings(sim.cluster().view()))
+        .singleElement()
+        .asString()
+        .contains("service db: the fence command must succeed");
     assertThatThrownBy(() -> swarm.nodes().remove(lost, false))
         .hasMessageContaining("not been fenced");
 

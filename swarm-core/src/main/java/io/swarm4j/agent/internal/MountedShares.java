@@ -88,7 +88,7 @@ public final class MountedShares {
             + mount.target()
             + " "
             + condition
-            + " on this node, although the service has used it before; mount the share, or remove the service and create it again to start without data";
+            + " on this node, although the service has used it before; mount the share, bring back the node that has the data, or remove the service and create it again to start without data";
     return new TaskFailure(new Reason.StartFailed(text), text);
   }
 

@@ -4,11 +4,13 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Words the warnings about single writers and fenced nodes for deployments, explanations and the
@@ -31,10 +33,10 @@ public final class WriterWarnings {
               + FenceLabels.SINGLE_WRITER
               + " names the volume "
               + volume
-              + ", whose data stays on one node unless you have created that volume on shared storage; to let another node take over, mount a share"
+              + ", whose data stays on one node unless you have created that volume on shared storage; to let another node take over, mount a share, and to make the task wait for its node, set the label swarm4j.moves.local-data to requires"
               + (TaskGrants.areStored(state)
                   ? ""
-                  : ", and to keep the task with its data, run swarm4j finish-upgrade"));
+                  : ". The volume has no home until you run swarm4j finish-upgrade"));
     }
     String guard = ofGuards(state, spec);
     if (!guard.isEmpty()) {
@@ -64,8 +66,8 @@ public final class WriterWarnings {
   }
 
   /**
-   * Returns the doctor's findings, which are the fenced nodes and the single writers that no node
-   * can run.
+   * Returns the doctor's findings, which are the fenced nodes, the takeovers that wait for a fence,
+   * and the single writers that no node can run.
    */
   public static List<String> findings(State state) {
     List<String> found = new ArrayList<>();
@@ -91,6 +93,12 @@ public final class WriterWarnings {
               : "";
       if (!guard.isEmpty()) {
         found.add("service " + service.qualifiedName() + ": " + guard);
+      }
+    }
+    for (Task task : state.tasks()) {
+      if (task.status().isStopping() && StorageClaims.needsFence(state, task)) {
+        Service service = Objects.requireNonNull(state.service(task.serviceId()));
+        found.add("service " + service.qualifiedName() + ": " + task.status().err());
       }
     }
     return found.stream().sorted().toList();
