@@ -1,5 +1,6 @@
 package io.swarm4j.raft.internal.jvm;
 
+import io.swarm4j.raft.internal.ratis.RoleThreads;
 import io.swarm4j.raft.internal.ratis.SilentNewcomer;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * thread must never be interrupted, because an interrupt would break the follower's log. Replies
  * are handled directly on the thread that completes them.
  */
-final class JvmAppender extends LogAppenderBase {
+final class JvmAppender extends LogAppenderBase implements RoleThreads.OwnThread {
   private static final Logger LOG = LoggerFactory.getLogger(JvmAppender.class);
 
   /**
@@ -48,6 +49,7 @@ final class JvmAppender extends LogAppenderBase {
 
   private final JvmRpc rpc;
   private final SilentNewcomer newcomer;
+  private final Thread thread;
   private final CompletableFuture<LifeCycle.State> ended = new CompletableFuture<>();
   private final Semaphore wakeups = new Semaphore(0);
   private final AtomicReference<@Nullable Request> outstanding = new AtomicReference<>();
@@ -58,6 +60,12 @@ final class JvmAppender extends LogAppenderBase {
     super(server, leader, follower);
     this.rpc = rpc;
     this.newcomer = new SilentNewcomer(server, leader);
+    this.thread = rpc.newThread(this::runUntilStopped);
+  }
+
+  @Override
+  public Thread thread() {
+    return thread;
   }
 
   @Override
@@ -72,7 +80,7 @@ final class JvmAppender extends LogAppenderBase {
 
   @Override
   public void start() {
-    rpc.newThread(this::runUntilStopped).start();
+    thread.start();
   }
 
   @Override

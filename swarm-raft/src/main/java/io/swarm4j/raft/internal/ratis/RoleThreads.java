@@ -33,6 +33,11 @@ public final class RoleThreads {
    */
   private final Set<RoleThread> unstarted = new HashSet<>();
 
+  /** An appender that runs on a thread of its own, and never on the thread that Ratis creates. */
+  public interface OwnThread {
+    Thread thread();
+  }
+
   public RoleThreads(RaftServer.Division member) {
     this.member = member;
   }
@@ -91,15 +96,20 @@ public final class RoleThreads {
     if (leadership != null) {
       threads.add(new RoleThread((Thread) ratis.eventProcessor.get(leadership), null));
       for (Object appender : (Iterable<?>) ratis.appenders.get(leadership)) {
-        Object runner = ratis.appenderRunner.get(appender);
-        threads.add(
-            new RoleThread(
-                (Thread) ratis.appenderThread.get(runner),
-                (LifeCycle) ratis.appenderState.get(runner)));
+        threads.add(ofAppender(appender));
       }
     }
     threads.removeIf(thread -> !thread.isNew());
     return threads;
+  }
+
+  private RoleThread ofAppender(Object appender) throws IllegalAccessException {
+    if (appender instanceof OwnThread own) {
+      return new RoleThread(own.thread(), null);
+    }
+    Object runner = ratis.appenderRunner.get(appender);
+    return new RoleThread(
+        (Thread) ratis.appenderThread.get(runner), (LifeCycle) ratis.appenderState.get(runner));
   }
 
   private @Nullable Object current(Field ofRole) throws IllegalAccessException {
