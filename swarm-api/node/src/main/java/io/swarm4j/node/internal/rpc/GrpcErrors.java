@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLProtocolException;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
@@ -111,8 +112,9 @@ public final class GrpcErrors {
       // Netty adds the failure to the exception about the closed connection.
       for (Throwable candidate :
           Stream.concat(Stream.of(each), Stream.of(each.getSuppressed())).toList()) {
-        if (candidate instanceof SSLHandshakeException handshake) {
-          return handshake;
+        if (candidate instanceof SSLHandshakeException
+            || candidate instanceof SSLProtocolException) {
+          return (SSLException) candidate;
         }
       }
     }
