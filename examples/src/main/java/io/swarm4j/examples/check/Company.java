@@ -27,7 +27,11 @@ import java.util.regex.Pattern;
  * tiers, in which the service "balance" calls the service "customer".
  */
 final class Company {
-  static final Duration TIMEOUT = Duration.ofSeconds(10);
+  /**
+   * The time after which a step counts as stuck. A rolling update starts and stops five containers
+   * while the clients keep the CPUs busy, which can take more than ten seconds on a shared machine.
+   */
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration ANSWER = Duration.ofSeconds(5);
   private static final Pattern TASK = Pattern.compile("\"(?:task|servedBy)\":\"([^\"]+)\"");
