@@ -5,6 +5,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Trouble;
+import io.swarm4j.raft.internal.ratis.Appenders;
 import io.swarm4j.raft.internal.ratis.DiskSpace;
 import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.store.LogEntry;
@@ -53,6 +54,7 @@ public final class RaftLog implements ReplicatedLog {
 
   static {
     LogHealth.grant(log -> ((RaftLog) log).health());
+    Appenders.grant(log -> ((RaftLog) log).appenders());
   }
 
   private final RaftOptions options;
@@ -323,6 +325,10 @@ public final class RaftLog implements ReplicatedLog {
    */
   public Optional<String> trouble() {
     return health().trouble().map(Trouble::message);
+  }
+
+  private synchronized Optional<Appenders> appenders() {
+    return Optional.ofNullable(node).map(RaftNode::appenders);
   }
 
   private synchronized LogHealth health() {

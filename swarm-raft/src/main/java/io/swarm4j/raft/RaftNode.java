@@ -5,8 +5,8 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.model.internal.Trouble.Cause;
+import io.swarm4j.raft.internal.ratis.Appenders;
 import io.swarm4j.raft.internal.ratis.BindCheck;
-import io.swarm4j.raft.internal.ratis.CommitNotifier;
 import io.swarm4j.raft.internal.ratis.DiskSpace;
 import io.swarm4j.raft.internal.ratis.DiskWatch;
 import io.swarm4j.raft.internal.ratis.Division;
@@ -99,7 +99,7 @@ final class RaftNode implements AutoCloseable {
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final LateEntries late = new LateEntries();
-  private final CommitNotifier commits = new CommitNotifier();
+  private final Appenders appenders = new Appenders();
   private Runnable cleanup = () -> {};
   private @Nullable RaftServer server;
   private volatile @Nullable Division division;
@@ -202,7 +202,7 @@ final class RaftNode implements AutoCloseable {
               .setProperties(properties)
               .setParameters(
                   RatisSettings.parameters(
-                      options, commits, votes, inbound, durable, watch, known, late))
+                      options, appenders, votes, inbound, durable, watch, known, late))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setThreadGroup(threads)
               .build();
@@ -221,7 +221,7 @@ final class RaftNode implements AutoCloseable {
       BlockingWork reads =
           new BlockingWork(options.time(), "swarm-raft-" + options.id() + "-reads", watching);
       addCleanup(reads::finish);
-      quorum = new QuorumCheck(own, reads, watching);
+      quorum = new QuorumCheck(own, appenders, reads, watching);
       division = own;
       known.begin(own::lastCommitted);
       addCleanup(
@@ -247,8 +247,6 @@ final class RaftNode implements AutoCloseable {
         RatisFollower follower = new RatisFollower(built, own, tcp.addresses()::find);
         watch.begin(follower, options.time().newLoop("swarm-raft-" + options.id() + "-leader"));
         addCleanup(watch::close);
-        commits.begin(options.time().newLoop("swarm-raft-" + options.id() + "-commits"));
-        addCleanup(commits::close);
       }
     } catch (IOException | RuntimeException failed) {
       throw RaftFailures.ofStart(options, failed);
@@ -350,7 +348,7 @@ final class RaftNode implements AutoCloseable {
 
     @Override
     public void committed() {
-      commits.committed();
+      appenders.committed();
     }
 
     /**
@@ -553,6 +551,10 @@ final class RaftNode implements AutoCloseable {
         .thenCompose(reply -> appliedTerm() == term ? round.confirm(term) : read());
   }
 
+  Appenders appenders() {
+    return appenders;
+  }
+
   private long appliedTerm() {
     return stateMachine.getLastAppliedTermIndex().getTerm();
   }
@@ -676,7 +678,7 @@ final class RaftNode implements AutoCloseable {
    */
   Duration unconfirmedFor() {
     return options.transport() instanceof RaftTransport.Tcp
-        ? division().unconfirmedFor(commits.unconfirmedMillis())
+        ? division().unconfirmedFor(appenders.unconfirmedMillis())
         : Duration.ZERO;
   }
 

@@ -3,7 +3,7 @@ package io.swarm4j.raft;
 import io.swarm4j.raft.internal.jvm.JvmRpcType;
 import io.swarm4j.raft.internal.jvm.JvmServers;
 import io.swarm4j.raft.internal.ratis.AddresseeCheck;
-import io.swarm4j.raft.internal.ratis.CommitNotifier;
+import io.swarm4j.raft.internal.ratis.Appenders;
 import io.swarm4j.raft.internal.ratis.StaleVoters;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
 import io.swarm4j.store.internal.HeapShare;
@@ -162,12 +162,14 @@ final class RatisSettings {
   }
 
   private static void tcp(RaftProperties properties, InetSocketAddress bind) {
-    properties.set(RaftConfigKeys.Rpc.TYPE_KEY, CommitNotifier.Grpc.class.getName());
+    properties.set(RaftConfigKeys.Rpc.TYPE_KEY, Appenders.Grpc.class.getName());
     GrpcConfigKeys.Server.setHost(properties, bind.getHostString());
     GrpcConfigKeys.Server.setPort(properties, bind.getPort());
     GrpcConfigKeys.setMessageSizeMax(
         properties, SizeInBytes.valueOf(MAX_ENTRY_LENGTH + MESSAGE_SLACK));
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, FOLLOWER_RETRY);
+    // Ratis would sleep between two requests, although proposals are already sent in batches.
+    RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
     // A second thread lets the server receive heartbeats during the TLS handshake of another peer.
     GrpcConfigKeys.Server.setWorkerGroupSize(properties, 2);
     GrpcConfigKeys.Client.setWorkerGroupSize(properties, 1);
@@ -176,7 +178,7 @@ final class RatisSettings {
 
   static Parameters parameters(
       RaftOptions options,
-      CommitNotifier commits,
+      Appenders appenders,
       StaleVoters votes,
       ServerTransportFilter connections,
       ServerInterceptor... interceptors) {
@@ -189,7 +191,7 @@ final class RatisSettings {
           options.time().newThreads("swarm-raft-" + options.id()),
           ThreadFactory.class);
     } else if (transport instanceof RaftTransport.Tcp tcp) {
-      parameters.put(CommitNotifier.PARAMETER, commits, CommitNotifier.class);
+      parameters.put(Appenders.PARAMETER, appenders, Appenders.class);
       RaftTls tls = tcp.tls();
       GrpcServices.Customizer authenticator = (builder, types) -> builder;
       if (tls != null) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.raft.internal.ratis.Appenders;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -90,6 +91,75 @@ class TcpTest {
   }
 
   @Test
+  void heartbeatsAreSentOnlyToAnnounceACommitOrToConfirmAReadOfTheLeader() throws Exception {
+    Duration regular = Duration.ofSeconds(5);
+    group.timing(new RaftTiming(regular.multipliedBy(2), Duration.ofMillis(50)));
+    found("a");
+    group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofHours(1)));
+    for (String id : List.of("b", "c")) {
+      group.start(at(freeAddress(), id));
+      add(id);
+    }
+    TestRaftMember leader = group.get("a");
+    leader.writeAndAwait("first");
+    group.awaitOnAll("first");
+    int count = 100;
+
+    HeartbeatCount ofSingleWrites = new HeartbeatCount(leader.log, regular);
+    for (int i = 0; i < count; i++) {
+      leader.writeAndAwait("single" + i);
+      group.awaitOnAll("single" + i);
+    }
+    assertThat(ofSingleWrites.early()).isBetween(1L, 2L * count);
+
+    HeartbeatCount ofBurst = new HeartbeatCount(leader.log, regular);
+    for (int i = 0; i < count; i++) {
+      leader.writeAndAwait("burst" + i); // The slower follower falls behind.
+    }
+    group.awaitOnAll("burst" + (count - 1));
+    assertThat(ofBurst.early()).isLessThanOrEqualTo(2L * count);
+
+    HeartbeatCount ofFollowerReads = new HeartbeatCount(leader.log, regular);
+    for (int i = 0; i < count; i++) {
+      group.get("b").log.barrier().toCompletableFuture().join();
+    }
+    assertThat(ofFollowerReads.early()).isZero();
+
+    HeartbeatCount ofLeaderReads = new HeartbeatCount(leader.log, regular);
+    for (int i = 0; i < count; i++) {
+      leader.log.barrier().toCompletableFuture().join();
+    }
+    assertThat(ofLeaderReads.early()).isBetween(1L, 2L * count);
+
+    group.stop("b");
+    assertThat(leader.log.barrier()).succeedsWithin(Duration.ofSeconds(60));
+    group.stop("c");
+    assertThatThrownBy(() -> leader.log.barrier().toCompletableFuture().join())
+        .hasCauseInstanceOf(UnavailableException.class);
+  }
+
+  /** Counts a leader's heartbeats to two followers, without those that may be regular ones. */
+  private static final class HeartbeatCount {
+    private final long began = System.nanoTime();
+    private final Appenders appenders;
+    private final Duration regular;
+    private final long before;
+
+    HeartbeatCount(RaftLog leader, Duration regular) {
+      this.appenders = Appenders.of(leader).orElseThrow();
+      this.regular = regular;
+      this.before = appenders.heartbeats();
+    }
+
+    long early() {
+      long sent = appenders.heartbeats() - before;
+      // Ratis repeats an unanswered heartbeat after half of the regular interval.
+      long intervals = 1 + 2 * (System.nanoTime() - began) / regular.toNanos();
+      return Math.max(0, sent - 2 * intervals);
+    }
+  }
+
+  @Test
   void managersThatShareAJvmEachCallByTheirOwnBook() throws Exception {
     RaftOptions first = at(freeAddress(), "a", "a", "b");
     RaftOptions second = at(freeAddress(), "b", "a", "b");
@@ -132,8 +202,6 @@ class TcpTest {
 
   @Test
   void anElectionBeginsWithoutATimeoutWhenTheLeaderEnds() throws Exception {
-    // The leader needs heartbeats, because a Ratis appender that misses a signal sleeps until the
-    // next heartbeat.
     group.timing(new RaftTiming(Duration.ofSeconds(10), Duration.ofMillis(50)));
     found("a");
     group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofHours(1)));

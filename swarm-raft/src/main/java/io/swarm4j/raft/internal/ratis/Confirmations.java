@@ -3,6 +3,8 @@ package io.swarm4j.raft.internal.ratis;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -37,7 +39,15 @@ final class Confirmations implements LeaderState {
   private final NavigableMap<Long, Request> unanswered = new TreeMap<>();
   private @Nullable Timestamp confirmed;
 
+  /** The result for the reads that began after the request of the current query was created. */
+  private @Nullable CompletableFuture<Long> next;
+
+  private @Nullable Query query;
+
   private record Request(long term, Timestamp made) {}
+
+  /** The result for the reads that began before the request {@code callId} was sent. */
+  private record Query(long callId, CompletableFuture<Long> term) {}
 
   /**
    * Wraps the leader's state.
@@ -58,6 +68,22 @@ final class Confirmations implements LeaderState {
     return confirmed == null ? Division.NEVER.toMillis() : confirmed.elapsedTimeMs();
   }
 
+  /**
+   * Returns a stage that completes with the leader's term when the follower confirms a request that
+   * is sent after this call.
+   */
+  synchronized CompletionStage<Long> next() {
+    if (next == null) {
+      next = new CompletableFuture<>();
+    }
+    return next;
+  }
+
+  /** Checks whether a caller of {@link #next} waits for nothing but a new request. */
+  synchronized boolean needsRequest() {
+    return next != null && query == null;
+  }
+
   @Override
   public AppendEntriesRequestProto newAppendEntriesRequestProto(
       FollowerInfo follower, List<LogEntryProto> entries, TermIndex previous, long callId) {
@@ -68,6 +94,10 @@ final class Confirmations implements LeaderState {
       if (unanswered.size() > MAX_UNANSWERED) {
         unanswered.pollFirstEntry();
       }
+      if (next != null && query == null) {
+        query = new Query(callId, next);
+        next = null;
+      }
     }
     return request;
   }
@@ -75,6 +105,7 @@ final class Confirmations implements LeaderState {
   @Override
   public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
     long callId = reply.getServerReply().getCallId();
+    Query answered = null;
     synchronized (this) {
       Request request = unanswered.get(callId);
       if (request != null
@@ -82,9 +113,16 @@ final class Confirmations implements LeaderState {
           && reply.getResult() != AppendResult.NOT_LEADER) {
         confirmed = request.made();
         unanswered.headMap(callId, true).clear();
+        if (query != null && callId >= query.callId()) {
+          answered = query;
+          query = null;
+        }
       }
     }
     leader.onAppendEntriesReply(appender, reply);
+    if (answered != null) {
+      answered.term().complete(reply.getTerm());
+    }
   }
 
   @Override

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The member that serves the read therefore asks the other members for their terms. It does so
  * with a pre-vote request that cannot be granted. Such a request has no side effects, and managers
- * of every version answer it.
+ * of every version answer it. A leader first asks through its {@link Appenders} instead, whose
+ * streams are already open.
  *
  * <p>A read asks as few members as possible. The leader's reply with the commit index counts as its
  * confirmation, so a follower in a group of three asks nobody. Otherwise a read first asks the
@@ -52,7 +53,11 @@ public final class QuorumCheck {
   /** How long a read waits for the members that it has asked first, before it asks the rest. */
   private static final Duration DELAY_BEFORE_ASKING_ALL = Duration.ofMillis(2);
 
+  /** How long a leader waits for the replies to its appenders, before it sends pre-votes. */
+  private static final Duration DELAY_BEFORE_PRE_VOTES = Duration.ofMillis(50);
+
   private final Division division;
+  private final Appenders appenders;
   private final Executor blocking;
   private final Loop timers;
   private final Map<RaftPeerId, Peer> peers = new ConcurrentHashMap<>();
@@ -64,8 +69,9 @@ public final class QuorumCheck {
    * Creates a quorum check that has at most one query in flight for each peer, and that runs these
    * queries on {@code blocking}.
    */
-  public QuorumCheck(Division division, Executor blocking, Loop timers) {
+  public QuorumCheck(Division division, Appenders appenders, Executor blocking, Loop timers) {
     this.division = division;
+    this.appenders = appenders;
     this.blocking = blocking;
     this.timers = timers;
   }
@@ -76,21 +82,38 @@ public final class QuorumCheck {
    */
   public Round begin() {
     Round round = new Round();
-    quickest.forEach(round::ask);
+    quickest.forEach(round::askFirst);
     return round;
   }
 
   /** Collects the current Raft terms of the members, in order to confirm one linearizable read. */
   public final class Round {
-    /** The term of each member. A future completes only if its member is in {@link #asked}. */
+    /** The term of each member. A future completes only if its member has been asked. */
     private final Map<RaftPeerId, CompletableFuture<Long>> terms = new ConcurrentHashMap<>();
 
     private final Set<RaftPeerId> asked = ConcurrentHashMap.newKeySet();
+
+    private final Set<RaftPeerId> askedByAppender = ConcurrentHashMap.newKeySet();
 
     private Round() {}
 
     private CompletableFuture<Long> termOf(RaftPeerId member) {
       return terms.computeIfAbsent(member, id -> new CompletableFuture<>());
+    }
+
+    private void askFirst(RaftPeerId member) {
+      appenders
+          .confirm(member)
+          .ifPresentOrElse(
+              term -> {
+                askedByAppender.add(member);
+                term.thenAccept(termOf(member)::complete);
+              },
+              () -> ask(member));
+    }
+
+    private boolean wasAsked(RaftPeerId member) {
+      return asked.contains(member) || askedByAppender.contains(member);
     }
 
     private void ask(RaftPeerId member) {
@@ -133,7 +156,7 @@ public final class QuorumCheck {
       return result.thenRun(
           () ->
               quickest =
-                  asked.stream()
+                  terms.keySet().stream()
                       .filter(id -> !id.equals(self) && !id.equals(leader))
                       .filter(id -> termOf(id).getNow(NO_ANSWER) == term)
                       .collect(Collectors.toUnmodifiableSet()));
@@ -169,10 +192,12 @@ public final class QuorumCheck {
               }
             });
       }
-      if (members.stream().filter(asked::contains).count() < needed) {
+      if (members.stream().filter(this::wasAsked).count() < needed) {
         askAll.run();
       } else if (!result.isDone()) {
-        Timer slow = timers.schedule(DELAY_BEFORE_ASKING_ALL, askAll);
+        Duration delay =
+            askedByAppender.isEmpty() ? DELAY_BEFORE_ASKING_ALL : DELAY_BEFORE_PRE_VOTES;
+        Timer slow = timers.schedule(delay, askAll);
         Callbacks.whenComplete(result, (confirmed, failure) -> slow.cancel());
       }
       return result;

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.server.leader.LeaderState;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,8 +38,42 @@ class ConfirmationsTest {
   })
   void onlyAnAnswerInItsOwnTermConfirmsALeader(
       AppendResult result, long term, long call, boolean confirms) {
-    follower.newAppendEntriesRequestProto(null, List.of(), null, 1);
+    CompletableFuture<Long> read = follower.next().toCompletableFuture();
+    request(1);
 
+    reply(call, result, term);
+
+    assertThat(follower.unconfirmedMillis() < Division.NEVER.toMillis()).isEqualTo(confirms);
+    assertThat(read.isDone()).isEqualTo(confirms);
+  }
+
+  @Test
+  void onlyARequestThatIsSentAfterAReadBeganConfirmsThatRead() {
+    request(1);
+    CompletableFuture<Long> first = follower.next().toCompletableFuture();
+    request(2);
+    CompletableFuture<Long> second = follower.next().toCompletableFuture();
+    assertThat(follower.needsRequest()).isFalse();
+
+    reply(1, AppendResult.SUCCESS, TERM);
+    assertThat(first).isNotDone();
+
+    reply(2, AppendResult.SUCCESS, TERM);
+    assertThat(first).isCompletedWithValue(TERM);
+    assertThat(second).isNotDone();
+    assertThat(follower.needsRequest()).isTrue();
+
+    request(3); // The reply to this request is lost.
+    request(4);
+    reply(4, AppendResult.SUCCESS, TERM);
+    assertThat(second).isCompletedWithValue(TERM);
+  }
+
+  private void request(long call) {
+    follower.newAppendEntriesRequestProto(null, List.of(), null, call);
+  }
+
+  private void reply(long call, AppendResult result, long term) {
     follower.onAppendEntriesReply(
         null,
         AppendEntriesReplyProto.newBuilder()
@@ -45,7 +81,5 @@ class ConfirmationsTest {
             .setResult(result)
             .setTerm(term)
             .build());
-
-    assertThat(follower.unconfirmedMillis() < Division.NEVER.toMillis()).isEqualTo(confirms);
   }
 }

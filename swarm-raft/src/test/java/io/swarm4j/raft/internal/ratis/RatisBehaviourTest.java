@@ -156,7 +156,7 @@ class RatisBehaviourTest {
       late = stays(() -> follower.getRaftLog().getLastCommittedIndex() < index);
     }
 
-    assertThat(late).as(needs(CommitNotifier.class)).isTrue();
+    assertThat(late).as(needs(PacedLogAppender.class)).isTrue();
   }
 
   @Test
