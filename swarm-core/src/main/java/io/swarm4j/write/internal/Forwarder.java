@@ -22,7 +22,6 @@ import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.time.internal.OpenOperations;
 import io.swarm4j.write.internal.LeaderLink.Outcome;
 import io.swarm4j.write.internal.LeaderLink.Write;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -61,9 +60,6 @@ import org.jspecify.annotations.Nullable;
  * return, a request may run several times.
  */
 public final class Forwarder implements AutoCloseable {
-  /** The interval at which a waiting request checks whether the local replica has caught up. */
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
-
   /**
    * The maximum number of reads that a follower sends along with a write, so that the leader can
    * check that they were not stale. If a request has made more reads, the follower first catches up
@@ -77,6 +73,7 @@ public final class Forwarder implements AutoCloseable {
   private final LeaderLink link;
   private final Supplier<CompletionStage<Void>> barrier;
   private final ReplicaFreshness freshness;
+  private final RevisionWaits revisions;
   private final Chance chance; // Confined to the manager's loop.
   private final Set<Attempt<?>> open = new LinkedHashSet<>(); // Confined to the manager's loop.
   private final OpenOperations<CompletableFuture<?>> results = new OpenOperations<>();
@@ -97,6 +94,7 @@ public final class Forwarder implements AutoCloseable {
     this.barrier = barrier;
     this.chance = chance;
     this.freshness = new ReplicaFreshness(manager.loop(), barrier);
+    this.revisions = new RevisionWaits(manager.store(), manager.loop());
   }
 
   /**
@@ -148,6 +146,7 @@ public final class Forwarder implements AutoCloseable {
    */
   public void onLeadershipGained() {
     List.copyOf(open).forEach(Attempt::run);
+    revisions.check();
   }
 
   /**
@@ -427,21 +426,17 @@ public final class Forwarder implements AutoCloseable {
     }
 
     private void awaitRevision(long revision, Runnable next, Runnable late) {
-      poll(
-          tries, MonotonicTime.now(manager.loop()).plus(context.remaining()), revision, next, late);
+      revisions.await(revision, context.remaining(), ifCurrent(next), ifCurrent(late));
     }
 
-    private void poll(int attempt, MonotonicTime end, long revision, Runnable next, Runnable late) {
-      if (!isCurrentAttempt(attempt)) {
-        return;
-      }
-      if (manager.store().view().revision() >= revision || manager.isLeading()) {
-        next.run();
-      } else if (MonotonicTime.now(manager.loop()).isAfter(end)) {
-        late.run();
-      } else {
-        manager.loop().schedule(POLL_INTERVAL, () -> poll(attempt, end, revision, next, late));
-      }
+    /** Returns a step that does nothing once the request has completed or has been retried. */
+    private Runnable ifCurrent(Runnable step) {
+      int mine = tries;
+      return () -> {
+        if (isCurrentAttempt(mine)) {
+          step.run();
+        }
+      };
     }
 
     private void finish(T value, @Nullable Throwable failure) {
