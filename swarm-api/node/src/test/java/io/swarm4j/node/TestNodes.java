@@ -70,7 +70,7 @@ public final class TestNodes implements AutoCloseable {
   }
 
   /** Starts another manager, joins it through {@code first}, and waits until it is ready. */
-  SwarmNode manager(SwarmNode first, String name) {
+  public SwarmNode manager(SwarmNode first, String name) {
     SwarmNode node = start(name);
     node.join(first.joinToken(NodeRole.MANAGER), first.address(), NodeRole.MANAGER);
     awaitState(first, node.id(), NodeState.READY);

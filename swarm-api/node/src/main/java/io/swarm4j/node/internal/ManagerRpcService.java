@@ -106,6 +106,7 @@ public record ManagerRpcService(
             request.number(),
             request.premises(),
             Objects.requireNonNullElse(request.reads(), List.of()));
+    group.expediteCommitsTo(AuthInterceptor.CALLER.get().node());
     return early
         .decided()
         .thenCompose(

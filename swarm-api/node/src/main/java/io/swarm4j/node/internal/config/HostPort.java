@@ -2,6 +2,7 @@ package io.swarm4j.node.internal.config;
 
 import io.swarm4j.model.Check;
 import java.net.InetSocketAddress;
+import java.util.regex.Pattern;
 
 /**
  * A host and a port, such as {@code 10.0.0.7:2377} or {@code [fd00::7]:2377}.
@@ -15,6 +16,9 @@ public record HostPort(String host, int port) {
 
   /** The highest valid port number. */
   public static final int HIGHEST = 65_535;
+
+  private static final Pattern HOST = Pattern.compile("[^\\s\\p{Cntrl}]{1,253}");
+  private static final Pattern PORT = Pattern.compile("\\d{1,5}");
 
   /**
    * Parses {@code HOST[:PORT]}, using {@link #DEFAULT_PORT} if the text has no port.
@@ -40,8 +44,8 @@ public record HostPort(String host, int port) {
       host = host.substring(1, host.length() - 1);
     }
     boolean fits =
-        host.matches("[^\\s\\p{Cntrl}]{1,253}")
-            && port.matches("\\d{1,5}")
+        HOST.matcher(host).matches()
+            && PORT.matcher(port).matches()
             && Integer.parseInt(port) <= HIGHEST;
     Check.of("Address").that(fits, "address", text, "HOST[:PORT], such as 10.0.0.7:2377").orThrow();
     return new HostPort(host, Integer.parseInt(port));

@@ -1,7 +1,6 @@
 package io.swarm4j.node.internal.forwarding;
 
 import io.swarm4j.node.internal.rpc.LeaderCalls;
-import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
 import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
 import io.swarm4j.time.internal.Failures;
@@ -11,10 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Sends a follower's forwarded writes to the leader through the gRPC method {@link
- * NodeProtocol#WRITE}. This record has no state, is thread-safe and does not block. {@link
- * LeaderCalls} finds the leader and retries. A write can therefore arrive twice, and the leader
- * recognizes the repetition by the write's number.
+ * Sends a follower's forwarded writes to the leader over gRPC. This record has no state, is
+ * thread-safe and does not block. {@link LeaderCalls} finds the leader and retries. A write can
+ * therefore arrive twice, and the leader recognizes the repetition by the write's number.
  */
 public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
   @Override
@@ -27,7 +25,7 @@ public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
             write.number(),
             write.premises(),
             write.reads());
-    CompletionStage<WriteOutcome> call = calls.call(NodeProtocol.WRITE, request, limit);
+    CompletionStage<WriteOutcome> call = calls.write(request, limit);
     CompletableFuture<LeaderLink.Outcome> answer = new CompletableFuture<>();
     call.whenComplete(
         (outcome, failure) -> {

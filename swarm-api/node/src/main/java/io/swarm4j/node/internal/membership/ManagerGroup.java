@@ -25,6 +25,7 @@ import io.swarm4j.raft.RaftMember;
 import io.swarm4j.raft.RaftOptionsBuilder;
 import io.swarm4j.raft.RaftTiming;
 import io.swarm4j.raft.RaftTransport;
+import io.swarm4j.raft.internal.ratis.Appenders;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
@@ -279,6 +280,11 @@ public final class ManagerGroup {
   /** Reads the state at the end of this manager's log from disk. */
   public View storedState() {
     return log.storedState();
+  }
+
+  /** Announces the next commits to a follower without delay, because it has forwarded a write. */
+  public void expediteCommitsTo(NodeId follower) {
+    Appenders.of(log).ifPresent(appenders -> appenders.expedite(follower.toString()));
   }
 
   public LogHealth health() {

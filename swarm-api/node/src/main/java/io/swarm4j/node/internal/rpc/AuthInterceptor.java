@@ -9,11 +9,14 @@ import io.swarm4j.raft.internal.ratis.AddresseeCheck;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.thirdparty.io.grpc.Context;
@@ -59,6 +62,7 @@ public final class AuthInterceptor implements ServerInterceptor {
   private static final Set<String> FOR_MANAGERS =
       Set.of(
           NodeProtocol.WRITE.getFullMethodName(),
+          NodeProtocol.WRITES.getFullMethodName(),
           NodeProtocol.STREAMS.getFullMethodName(),
           NodeProtocol.AUDIT.getFullMethodName(),
           NodeProtocol.MANAGE.getFullMethodName());
@@ -75,6 +79,8 @@ public final class AuthInterceptor implements ServerInterceptor {
    * message, and is closed when the caller is no longer a member.
    */
   private static final Set<String> LONG_LIVED = Set.of(RelayProtocol.CONNECT.getFullMethodName());
+
+  private static final Duration CERTIFICATE_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final NodeTls.Source own;
   private final Time time;
@@ -186,10 +192,49 @@ public final class AuthInterceptor implements ServerInterceptor {
             .withValue(CALLER, caller)
             .withValue(INCARNATION, headers.get(NodeProtocol.INCARNATION))
             .withValue(VERSIONS, versions);
+    Supplier<@Nullable Status> recheck =
+        method.equals(NodeProtocol.WRITES.getFullMethodName())
+            ? new WriteStreamCheck(call, caller, group)
+            : () -> membership.judge(caller, asManager);
     return asManager || LONG_LIVED.contains(method)
-        ? new ReauthorizingCall<>(call, () -> membership.judge(caller, asManager))
+        ? new ReauthorizingCall<>(call, recheck)
             .begin(watched -> Contexts.interceptCall(context, watched, headers, next))
         : Contexts.interceptCall(context, call, headers, next);
+  }
+
+  /**
+   * Repeats for each message of a {@link WriteStream} what is checked for each unary write. Only
+   * the costly check of the certificate is limited to once per second.
+   */
+  private final class WriteStreamCheck implements Supplier<@Nullable Status> {
+    private final ServerCall<?, ?> call;
+    private final NodeIdentity caller;
+    private final @Nullable String group;
+    private MonotonicTime identified = MonotonicTime.now(time);
+
+    WriteStreamCheck(ServerCall<?, ?> call, NodeIdentity caller, @Nullable String group) {
+      this.call = call;
+      this.caller = caller;
+      this.group = group;
+    }
+
+    @Override
+    public @Nullable Status get() {
+      MonotonicTime now = MonotonicTime.now(time);
+      if (now.isAfter(identified.plus(CERTIFICATE_CHECK_INTERVAL))) {
+        try {
+          identify(call);
+          identified = now;
+        } catch (PermissionDeniedException invalid) {
+          return Status.UNAUTHENTICATED.withDescription(invalid.getMessage());
+        }
+      }
+      Status refusal = membership.broken();
+      if (refusal == null && group != null) {
+        refusal = membership.judgeGroup(caller, group);
+      }
+      return refusal != null ? refusal : membership.judge(caller, true);
+    }
   }
 
   /**

@@ -18,6 +18,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.epoll.EpollSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
+import org.apache.ratis.thirdparty.io.netty.util.concurrent.EventExecutor;
 
 /**
  * Owns the two Netty event loop threads that a node's gRPC servers and clients share. Code that
@@ -61,6 +62,16 @@ public final class GrpcEventLoops implements AutoCloseable {
 
   public EventLoopGroup group() {
     return group;
+  }
+
+  /** Returns the event loop of the calling thread, or any event loop for another thread. */
+  EventExecutor current() {
+    for (EventExecutor loop : group()) {
+      if (loop.inEventLoop()) {
+        return loop;
+      }
+    }
+    return group().next();
   }
 
   public Class<? extends ServerChannel> listening() {

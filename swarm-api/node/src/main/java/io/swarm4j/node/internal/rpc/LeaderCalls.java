@@ -3,6 +3,8 @@ package io.swarm4j.node.internal.rpc;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
+import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
+import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Backoff;
@@ -11,6 +13,7 @@ import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,13 +22,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes unary gRPC calls to the leader. A call follows redirects from manager to manager. While
- * there is no leader, the call is retried with backoff, or immediately when a new leader becomes
- * known. This class is thread-safe and does not block.
+ * Makes gRPC calls to the leader. A call follows redirects from manager to manager. While there is
+ * no leader, the call is retried with backoff, or immediately when a new leader becomes known. This
+ * class is thread-safe and does not block.
  */
 public final class LeaderCalls implements AutoCloseable {
   private static final Duration ONE_TRY = Duration.ofSeconds(5);
@@ -51,9 +55,11 @@ public final class LeaderCalls implements AutoCloseable {
   private final Chance chance;
   private final Set<CompletableFuture<?>> underWay = ConcurrentHashMap.newKeySet();
   // Accessed only on the loop.
-  private final Set<Attempt<?, ?>> pausing = new LinkedHashSet<>();
+  private final Set<Attempt<?>> pausing = new LinkedHashSet<>();
   // The manager address that each attempt is currently calling. Accessed only on the loop.
-  private final Map<Attempt<?, ?>, HostPort> asking = new LinkedHashMap<>();
+  private final Map<Attempt<?>, HostPort> asking = new LinkedHashMap<>();
+  // Accessed only on the loop.
+  private final Map<HostPort, WriteStream> streams = new HashMap<>();
   private volatile boolean closed;
 
   /**
@@ -75,9 +81,28 @@ public final class LeaderCalls implements AutoCloseable {
    *     io.swarm4j.model.SwarmException} if the leader rejects the call, and with {@link
    *     UnavailableException} if no leader is found in time or this node is closed
    */
-  @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
   public <Q, A> CompletionStage<A> call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
-    Attempt<Q, A> attempt = new Attempt<>(method, request, MonotonicTime.now(loop).plus(limit));
+    return call(manager -> client.call(manager, method, request, ONE_TRY), limit);
+  }
+
+  /** Calls {@link NodeProtocol#WRITE} on the leader, through a {@link WriteStream} if possible. */
+  public CompletionStage<WriteOutcome> write(WriteRequest request, Duration limit) {
+    return call(manager -> streamTo(manager).send(request, ONE_TRY), limit);
+  }
+
+  private WriteStream streamTo(HostPort manager) {
+    if (!streams.containsKey(manager)) {
+      // A stream to a former address ends by itself when it is idle.
+      streams.keySet().retainAll(managers.candidates());
+    }
+    return streams.computeIfAbsent(
+        manager, address -> new WriteStream(client.forWrites(address), address.toString(), loop));
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
+  private <A> CompletionStage<A> call(
+      Function<HostPort, CompletionStage<A>> oneTry, Duration limit) {
+    Attempt<A> attempt = new Attempt<>(oneTry, MonotonicTime.now(loop).plus(limit));
     underWay.add(attempt.answer);
     Callbacks.whenComplete(
         attempt.answer,
@@ -136,9 +161,8 @@ public final class LeaderCalls implements AutoCloseable {
    * The state of one call while it tries one manager after another. It must be used only on the
    * loop.
    */
-  private final class Attempt<Q, A> {
-    private final MethodDescriptor<Q, A> method;
-    private final Q request;
+  private final class Attempt<A> {
+    private final Function<HostPort, CompletionStage<A>> oneTry;
     private final MonotonicTime deadline;
     private final CompletableFuture<A> answer = new CompletableFuture<>();
     private final ArrayDeque<HostPort> next = new ArrayDeque<>();
@@ -158,9 +182,8 @@ public final class LeaderCalls implements AutoCloseable {
      */
     private boolean retryMayHelp;
 
-    Attempt(MethodDescriptor<Q, A> method, Q request, MonotonicTime deadline) {
-      this.method = method;
-      this.request = request;
+    Attempt(Function<HostPort, CompletionStage<A>> oneTry, MonotonicTime deadline) {
+      this.oneTry = oneTry;
       this.deadline = deadline;
     }
 
@@ -190,8 +213,7 @@ public final class LeaderCalls implements AutoCloseable {
       HostPort asked = target;
       int present = ++tries;
       asking.put(this, asked);
-      CompletableFuture<A> call =
-          client.call(asked, method, request, ONE_TRY).toCompletableFuture();
+      CompletableFuture<A> call = oneTry.apply(asked).toCompletableFuture();
       open.add(call);
       var unused =
           call.whenComplete(

@@ -3,6 +3,10 @@ package io.swarm4j.node.internal.rpc;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;
+import io.swarm4j.node.internal.rpc.NodeProtocol.WriteBatch;
+import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
+import io.swarm4j.node.internal.rpc.NodeProtocol.WriteReplies;
+import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -260,6 +264,43 @@ public final class ManagerClient implements AutoCloseable {
               }
             });
     return answer;
+  }
+
+  /** Returns the connection for writes to a manager, which is also that of the unary calls. */
+  WriteStream.Connection forWrites(HostPort address) {
+    return new WriteConnection(new Target(address, null));
+  }
+
+  private final class WriteConnection implements WriteStream.Connection {
+    private final Target target;
+    private @Nullable ManagedChannel ofStream;
+
+    WriteConnection(Target target) {
+      this.target = target;
+    }
+
+    @Override
+    public CompletableFuture<WriteOutcome> call(WriteRequest request, Duration limit) {
+      return ManagerClient.this
+          .call(target, NodeProtocol.WRITE, request, limit)
+          .toCompletableFuture();
+    }
+
+    @Override
+    public @Nullable ClientCall<WriteBatch, WriteReplies> newStream() {
+      synchronized (ManagerClient.this) {
+        CachedChannel known = kept.get(target);
+        ofStream = known == null ? null : known.channel;
+      }
+      return ofStream == null ? null : ofStream.newCall(NodeProtocol.WRITES, CallOptions.DEFAULT);
+    }
+
+    @Override
+    public void replace() {
+      if (ofStream != null) {
+        drop(target, ofStream);
+      }
+    }
   }
 
   private static boolean isBroken(ManagedChannel channel, Throwable failure) {

@@ -117,6 +117,13 @@ public final class NodeProtocol {
       method("Write", MethodType.UNARY, WriteRequest.class, WriteOutcome.class);
 
   /**
+   * Carries the requests and responses of {@link #WRITE} in batches. Only managers may call this
+   * method. A manager before version 0.9.0 refuses it, so it needs no feature level.
+   */
+  static final MethodDescriptor<WriteBatch, WriteReplies> WRITES =
+      method("Writes", MethodType.BIDI_STREAMING, WriteBatch.class, WriteReplies.class);
+
+  /**
    * Carries a follower's log, exec and attach streams to tasks through the leader. Only managers
    * may call this method.
    */
@@ -388,6 +395,35 @@ public final class NodeProtocol {
    */
   public record WriteOutcome(
       @Nullable Long committed, long newest, @SinceLevel(6) @Nullable WriteRefusal refusal) {}
+
+  /** Independent writes that a follower sends in one message. */
+  public record WriteBatch(List<BatchedWrite> writes) {}
+
+  /**
+   * One write of a batch.
+   *
+   * @param id the id that distinguishes the writes of one stream
+   * @param request the encoded {@link WriteRequest}
+   */
+  public record BatchedWrite(long id, Payload request) {}
+
+  /** The leader's replies to writes, which may come from different batches. */
+  public record WriteReplies(List<WriteReply> replies) {}
+
+  /**
+   * The reply to one {@link BatchedWrite}.
+   *
+   * @param outcome the leader's response, or null if the write has failed
+   * @param status the gRPC status code with which a unary call would have ended
+   * @param message the description of a failure
+   * @param leader the leader's address, if the called manager does not lead and knows that address
+   */
+  public record WriteReply(
+      long id,
+      @Nullable WriteOutcome outcome,
+      int status,
+      @Nullable String message,
+      @Nullable String leader) {}
 
   /**
    * A message that a follower sends to a task through the leader. The first message with a new

@@ -51,9 +51,11 @@ public final class NodeServer implements AutoCloseable {
   private static final long CLOSE_SECONDS = 2;
 
   private final Server server;
+  private final Runnable finishStreams;
 
-  private NodeServer(Server server) {
+  private NodeServer(Server server, Runnable finishStreams) {
     this.server = server;
+    this.finishStreams = finishStreams;
   }
 
   /** The handlers for the methods of {@link NodeProtocol}. */
@@ -107,11 +109,13 @@ public final class NodeServer implements AutoCloseable {
       AuthInterceptor authentication,
       Calls calls,
       @Nullable MeetService members) {
+    WriteCalls writes = new WriteCalls(calls::write, calls::trailers, loops::current);
     ServerServiceDefinition service =
         ServerServiceDefinition.builder("swarm4j.Node")
             .addMethod(NodeProtocol.JOIN, unary(calls::join, calls))
             .addMethod(NodeProtocol.RENEW, unary(calls::renew, calls))
             .addMethod(NodeProtocol.WRITE, unary(calls::write, calls))
+            .addMethod(NodeProtocol.WRITES, writes)
             .addMethod(NodeProtocol.MANAGE, unary(calls::manage, calls))
             .addMethod(NodeProtocol.LOCATE, unary(calls::locate, calls))
             .addMethod(NodeProtocol.LEAVE, unary(calls::leave, calls))
@@ -133,7 +137,7 @@ public final class NodeServer implements AutoCloseable {
     if (members != null) {
       services.add(ServerInterceptors.intercept(members.definition(), limiter));
     }
-    return start(address, tls, loops, limits, limiter, services);
+    return new NodeServer(start(address, tls, loops, limits, limiter, services), writes::finish);
   }
 
   /**
@@ -144,10 +148,11 @@ public final class NodeServer implements AutoCloseable {
       InetSocketAddress address, SslContext tls, GrpcEventLoops loops, MeetService members) {
     UnauthenticatedCallLimiter limiter = new UnauthenticatedCallLimiter(loops.group());
     ServerServiceDefinition service = ServerInterceptors.intercept(members.definition(), limiter);
-    return start(address, tls, loops, new Http2Limits(), limiter, List.of(service));
+    return new NodeServer(
+        start(address, tls, loops, new Http2Limits(), limiter, List.of(service)), () -> {});
   }
 
-  private static NodeServer start(
+  private static Server start(
       InetSocketAddress address,
       SslContext tls,
       GrpcEventLoops loops,
@@ -180,7 +185,7 @@ public final class NodeServer implements AutoCloseable {
             .addServices(services)
             .build();
     try {
-      return new NodeServer(server.start());
+      return server.start();
     } catch (IOException taken) {
       server.shutdownNow();
       Throwable cause = taken.getCause() == null ? taken : taken.getCause();
@@ -237,6 +242,7 @@ public final class NodeServer implements AutoCloseable {
   @Override
   public void close() {
     server.shutdown();
+    finishStreams.run();
     try {
       if (!server.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         server.shutdownNow();

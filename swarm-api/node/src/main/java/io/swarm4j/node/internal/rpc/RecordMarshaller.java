@@ -32,6 +32,11 @@ public final class RecordMarshaller<T> implements MethodDescriptor.Marshaller<T>
     return new Encoded(encode(value));
   }
 
+  /** Returns a stream from which {@link #parse} can read an encoded value. */
+  static InputStream streamOf(byte[] encoded) {
+    return new Encoded(encoded);
+  }
+
   public byte[] encode(T value) {
     return CODEC.encode(type, value);
   }
