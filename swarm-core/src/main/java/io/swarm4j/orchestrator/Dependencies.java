@@ -5,6 +5,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
@@ -15,6 +16,7 @@ import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -194,10 +196,14 @@ final class Dependencies {
    * Checks whether a removed service must keep running until the services that depend on it have
    * stopped. Only dependents that were also removed, and that declare the dependency with {@code
    * stopInReverse}, are awaited.
+   *
+   * @param candidates the services for which {@link #stopsBeforeADependency} is true
    */
-  static boolean isHeldByDependents(State state, Service service) {
-    for (Service dependent : state.in(service.scope()).services()) {
-      if (dependent.isRemoved()
+  static boolean isHeldByDependents(State state, Service service, Set<ServiceId> candidates) {
+    State own = state.in(service.scope());
+    for (ServiceId id : candidates) {
+      Service dependent = own.service(id);
+      if (dependent != null
           && asksToEndBefore(dependent, service)
           && state.tasksOf(dependent.id()).stream()
               .anyMatch(task -> isStillStopping(state, task))) {
@@ -205,6 +211,12 @@ final class Dependencies {
       }
     }
     return false;
+  }
+
+  /** Checks whether a service is removed and has a dependency with {@code stopInReverse}. */
+  static boolean stopsBeforeADependency(Service service) {
+    return service.isRemoved()
+        && service.spec().task().dependsOn().stream().anyMatch(Dependency::stopInReverse);
   }
 
   private static boolean asksToEndBefore(Service dependent, Service service) {

@@ -42,6 +42,10 @@ public final class ServiceOrchestrator implements Reconciler {
   private final Set<Slot> dirtySlots = new LinkedHashSet<>();
   private final Map<ServiceId, Deque<SlotKey>> removals = new LinkedHashMap<>();
   private final Set<ServiceId> heldRemovals = new LinkedHashSet<>();
+
+  /** The removed services that may delay the removal of a service on which they depend. */
+  private final Set<ServiceId> removedDependents = new LinkedHashSet<>();
+
   private @Nullable List<ServiceId> globals;
 
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
@@ -63,7 +67,10 @@ public final class ServiceOrchestrator implements Reconciler {
     drains.begin(newControl, tx);
     replicated.begin(newControl);
     globalMoves.begin(newControl);
-    tx.services().forEach(service -> dirtyServices.add(service.id()));
+    for (Service service : tx.services()) {
+      dirtyServices.add(service.id());
+      trackDependent(service, false);
+    }
   }
 
   @Override
@@ -160,7 +167,16 @@ public final class ServiceOrchestrator implements Reconciler {
     return !wasThere && LostNodes.holds(tx, after);
   }
 
+  private void trackDependent(Service service, boolean deleted) {
+    if (!deleted && Dependencies.stopsBeforeADependency(service)) {
+      removedDependents.add(service.id());
+    } else {
+      removedDependents.remove(service.id());
+    }
+  }
+
   private void serviceChanged(@Nullable Service before, Service service, boolean deleted) {
+    trackDependent(service, deleted);
     boolean otherSlots =
         before != null
             && (!before.canarySlots().equals(service.canarySlots())
@@ -248,7 +264,7 @@ public final class ServiceOrchestrator implements Reconciler {
   private boolean reconcileService(Transaction tx, Service service) {
     if (service.isRemoved()) {
       replicated.replan(service.id());
-      if (Dependencies.isHeldByDependents(tx, service)) {
+      if (Dependencies.isHeldByDependents(tx, service, removedDependents)) {
         heldRemovals.add(service.id());
         return true;
       }
@@ -298,6 +314,7 @@ public final class ServiceOrchestrator implements Reconciler {
     dirtySlots.clear();
     removals.clear();
     heldRemovals.clear();
+    removedDependents.clear();
     replicated.end();
     globalMoves.end();
     lost.end();

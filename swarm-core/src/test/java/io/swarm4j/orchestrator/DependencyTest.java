@@ -182,6 +182,30 @@ class DependencyTest {
     assertThat(swarm.view().services()).isEmpty();
   }
 
+  @Test
+  void aNewLeaderKeepsARemovedServiceRunningUntilItsDependentHasStopped() {
+    TestSwarm three =
+        new TestSwarm(
+                1, io.swarm4j.store.MemoryLog.group(3), io.swarm4j.dispatcher.EndpointGate.OPEN)
+            .joinWorkers(2);
+    ServiceId db = three.create(ServiceSpec.of("db", "mysql"));
+    ServiceSpec spec = ServiceSpec.of("web", "nginx");
+    ServiceId web =
+        three.create(
+            spec.withTask(
+                spec.task().withDependsOn(List.of(new Dependency("db", healthy(), true)))));
+    three.runtimes.forEach(runtime -> runtime.stopTakes = Duration.ofSeconds(9));
+    three.write(tx -> tx.put(tx.service(web).withRemoved(tx.now())));
+    three.write(tx -> tx.put(tx.service(db).withRemoved(tx.now())));
+
+    three.closeLeader();
+    three.pass(Duration.ofSeconds(8));
+    assertThat(three.running(db)).hasSize(1).allMatch(Task::isDesiredAlive);
+    three.pass(Duration.ofMinutes(1));
+
+    assertThat(three.view().services()).isEmpty();
+  }
+
   private static DependencyCondition healthy() {
     return DependencyCondition.HEALTHY;
   }
