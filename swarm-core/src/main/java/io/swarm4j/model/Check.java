@@ -119,7 +119,9 @@ public final class Check {
     Set<Object> seen = new HashSet<>();
     for (int i = 0; i < values.size(); i++) {
       Object k = key.apply(values.get(i));
-      that(seen.add(k), Fault.Code.DUPLICATE, component + "[" + i + "]", k, "each value once");
+      if (!seen.add(k)) {
+        that(false, Fault.Code.DUPLICATE, component + "[" + i + "]", k, "each value once");
+      }
     }
     return this;
   }

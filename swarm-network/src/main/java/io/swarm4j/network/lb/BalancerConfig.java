@@ -26,17 +26,19 @@ public record BalancerConfig(long revision, List<Frontend> frontends) {
   public BalancerConfig {
     frontends = List.copyOf(frontends);
     Check check = Check.of("BalancerConfig").unique(frontends, Frontend::id, "frontends");
-    Map<Socket, String> owners = new HashMap<>();
+    Map<Socket, String> owners = new HashMap<>(4 * frontends.size());
     for (Frontend frontend : frontends) {
       for (InetSocketAddress bind : frontend.binds()) {
         Socket socket = new Socket(frontend.protocol(), bind);
         String owner = bind.getPort() == 0 ? null : owners.put(socket, frontend.id());
-        check.that(
-            owner == null,
-            Fault.Code.CONTRADICTION,
-            "frontends." + frontend.id() + ".binds",
-            bind,
-            "an address that frontend '" + owner + "' does not bind");
+        if (owner != null) {
+          check.that(
+              false,
+              Fault.Code.CONTRADICTION,
+              "frontends." + frontend.id() + ".binds",
+              bind,
+              "an address that frontend '" + owner + "' does not bind");
+        }
       }
     }
     check.orThrow();
@@ -52,7 +54,9 @@ public record BalancerConfig(long revision, List<Frontend> frontends) {
 
     @Override
     public int hashCode() {
-      return 31 * protocol.hashCode() + address.hashCode();
+      // The hash code of a socket address is the sum of its address and port, so it collides for
+      // consecutive ports on consecutive addresses.
+      return 31 * protocol.hashCode() + address.hashCode() + 1_000_003 * address.getPort();
     }
   }
 }
