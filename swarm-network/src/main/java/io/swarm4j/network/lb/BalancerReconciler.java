@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * If several configurations arrive in the meantime, only the newest is applied, and its result
  * completes all of their requests.
  *
+ * <p>A frontend that is the same instance as in the previous configuration keeps its route and its
+ * sockets. After a failure, or if a socket was closed unexpectedly, all frontends are applied
+ * again.
+ *
  * <p>This class runs on the balancer's first event loop, the control loop. The maps returned by
  * {@link #frontends} and {@link #backends} may be read from any thread.
  */
@@ -45,6 +49,12 @@ final class BalancerReconciler {
   private final Deque<Request> waiting = new ArrayDeque<>();
   private @Nullable Request running;
   private @Nullable Applied inForce;
+
+  /** The latest configuration if it took effect completely, and otherwise null. */
+  private @Nullable BalancerConfig complete;
+
+  /** The ids of the known backends that the configuration may no longer contain. */
+  private final Set<String> possiblyUnused = new HashSet<>();
 
   BalancerReconciler(List<ProxyLoop> loops) {
     this.loops = loops;
@@ -103,6 +113,7 @@ final class BalancerReconciler {
 
   private void finish(Request request, @Nullable Applied applied, @Nullable Throwable failure) {
     running = null;
+    complete = applied != null && applied.bindFailures().isEmpty() ? request.config : null;
     if (applied != null) {
       inForce = applied;
       request.complete(applied);
@@ -123,67 +134,98 @@ final class BalancerReconciler {
   private CompletableFuture<Applied> enforce(BalancerConfig config) {
     List<BindFailure> failures = new ArrayList<>();
     return CompletableFuture.completedFuture(config)
-        .thenApply(this::route)
+        .thenApply(this::changesOf)
         .thenCompose(
-            wanted ->
-                closeAllBut(wanted)
-                    .thenComposeAsync(closed -> open(wanted, failures), control)
-                    .thenComposeAsync(opened -> barrier(), control)
-                    .thenApplyAsync(
-                        passed -> {
-                          forgetIdleBackends(config);
-                          return describe(config.revision(), failures);
-                        },
-                        control));
+            changes -> {
+              Map<Bind, FrontendState> wanted = route(changes);
+              return closeAllBut(wanted, changes.formerBinds)
+                  .thenComposeAsync(closed -> open(wanted, failures), control)
+                  .thenComposeAsync(opened -> barrier(), control)
+                  .thenApplyAsync(
+                      passed -> {
+                        forgetIdleBackends(config);
+                        return describe(config.revision(), failures);
+                      },
+                      control);
+            });
   }
 
-  private Map<Bind, FrontendState> route(BalancerConfig config) {
+  /** Returns the work that leads from the running state to the configuration. */
+  private Changes changesOf(BalancerConfig config) {
+    if (complete == null || !allListenersAreOpen()) {
+      return new Changes(
+          config.frontends(),
+          List.copyOf(frontends.keySet()),
+          List.copyOf(listeners.keySet()),
+          List.copyOf(backends.keySet()));
+    }
+    FrontendDifference difference = FrontendDifference.of(complete.frontends(), config.frontends());
+    List<String> ids = new ArrayList<>();
+    List<Bind> binds = new ArrayList<>();
+    List<String> backendIds = new ArrayList<>();
+    for (Frontend gone : difference.gone()) {
+      ids.add(gone.id());
+      gone.binds().forEach(address -> binds.add(Bind.of(gone, address)));
+      gone.backends().forEach(backend -> backendIds.add(backend.id()));
+    }
+    return new Changes(difference.added(), ids, binds, backendIds);
+  }
+
+  private boolean allListenersAreOpen() {
+    for (BoundSocket listener : listeners.values()) {
+      if (!listener.isOpen()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private Map<Bind, FrontendState> route(Changes changes) {
     Map<Bind, FrontendState> wanted = new LinkedHashMap<>();
-    Map<String, FrontendState> kept = new LinkedHashMap<>();
-    for (Frontend frontend : config.frontends()) {
+    Set<String> kept = new HashSet<>();
+    possiblyUnused.addAll(changes.formerBackends);
+    for (Frontend frontend : changes.frontends) {
       FrontendState state = frontends.computeIfAbsent(frontend.id(), FrontendState::new);
       List<Target> targets = new ArrayList<>();
       for (Backend backend : frontend.backends()) {
         BackendState counts =
             backends.computeIfAbsent(
                 backend.id(), id -> new BackendState(control.ticker().nanoTime()));
+        possiblyUnused.remove(backend.id());
         targets.add(new Target(backend, counts));
       }
       state.update(frontend, targets);
-      kept.put(frontend.id(), state);
+      kept.add(frontend.id());
       for (InetSocketAddress address : frontend.binds()) {
         wanted.put(Bind.of(frontend, address), state);
       }
     }
-    listeners.forEach(
-        (bind, listener) -> {
-          FrontendState state = wanted.get(bind);
-          if (state != null) {
+    wanted.forEach(
+        (bind, state) -> {
+          BoundSocket listener = listeners.get(bind);
+          if (listener != null) {
             listener.serve(state);
           }
         });
-    frontends.forEach(
-        (id, state) -> {
-          if (!kept.containsKey(id)) {
-            state.retire();
-          }
-        });
-    frontends.keySet().retainAll(kept.keySet());
+    for (String id : changes.formerFrontends) {
+      FrontendState removed = kept.contains(id) ? null : frontends.remove(id);
+      if (removed != null) {
+        removed.retire();
+      }
+    }
     return wanted;
   }
 
-  private CompletableFuture<Void> closeAllBut(Map<Bind, FrontendState> wanted) {
+  private CompletableFuture<Void> closeAllBut(
+      Map<Bind, FrontendState> wanted, List<Bind> candidates) {
     List<CompletableFuture<Void>> closings = new ArrayList<>();
-    listeners
-        .entrySet()
-        .removeIf(
-            entry -> {
-              boolean surplus = !(wanted.containsKey(entry.getKey()) && entry.getValue().isOpen());
-              if (surplus) {
-                closings.add(entry.getValue().stop());
-              }
-              return surplus;
-            });
+    for (Bind bind : candidates) {
+      BoundSocket listener = listeners.get(bind);
+      if (listener != null && !(wanted.containsKey(bind) && listener.isOpen())) {
+        closings.add(listener.stop());
+        listeners.remove(bind);
+      }
+    }
     return all(closings);
   }
 
@@ -227,22 +269,25 @@ final class BalancerReconciler {
    * change. Until then, a loop may still count a new connection to a removed backend.
    */
   private void forgetIdleBackends(BalancerConfig config) {
-    Set<String> used = new HashSet<>();
-    for (Frontend frontend : config.frontends()) {
-      frontend.backends().forEach(backend -> used.add(backend.id()));
+    if (possiblyUnused.isEmpty()) {
+      return;
     }
-    backends.forEach(
-        (id, state) -> {
-          if (!used.contains(id)) {
-            if (state.active() == 0) {
-              backends.remove(id);
-            }
-            long accepted = state.takeAccepted();
-            if (accepted > 0) {
-              countsOfRemovedBackends.offer(new BackendConnections(id, 0, accepted));
-            }
-          }
-        });
+    for (Frontend frontend : config.frontends()) {
+      for (Backend backend : frontend.backends()) {
+        possiblyUnused.remove(backend.id());
+      }
+    }
+    for (String id : List.copyOf(possiblyUnused)) {
+      BackendState state = Objects.requireNonNull(backends.get(id));
+      if (state.active() == 0) {
+        possiblyUnused.remove(id);
+        backends.remove(id);
+      }
+      long accepted = state.takeAccepted();
+      if (accepted > 0) {
+        countsOfRemovedBackends.offer(new BackendConnections(id, 0, accepted));
+      }
+    }
   }
 
   /**
@@ -311,6 +356,16 @@ final class BalancerReconciler {
       return Objects.hash(protocol, address, owner);
     }
   }
+
+  /**
+   * The frontends to apply, and the parts of the running state that they replace. A former
+   * frontend, socket or backend is removed unless the new configuration still uses it.
+   */
+  private record Changes(
+      List<Frontend> frontends,
+      List<String> formerFrontends,
+      List<Bind> formerBinds,
+      List<String> formerBackends) {}
 
   private record Request(BalancerConfig config, List<CompletableFuture<Applied>> results) {
     void complete(Applied applied) {

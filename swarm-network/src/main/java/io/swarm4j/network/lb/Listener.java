@@ -14,11 +14,10 @@ import java.util.concurrent.CompletableFuture;
  * because the port is in use.
  */
 final class Listener implements BoundSocket {
-  private final InetSocketAddress requested;
   private final ListenSocket socket;
-  private final InetSocketAddress actual;
   private final List<Acceptor> acceptors;
   private volatile FrontendState frontend;
+  private volatile Listening description;
 
   private Listener(
       InetSocketAddress requested,
@@ -26,9 +25,8 @@ final class Listener implements BoundSocket {
       FrontendState frontend,
       List<ProxyLoop> loops)
       throws IOException {
-    this.requested = requested;
     this.socket = socket;
-    this.actual = socket.localAddress();
+    this.description = new Listening(frontend.id(), requested, socket.localAddress());
     this.frontend = frontend;
     this.acceptors = loops.stream().map(loop -> new Acceptor(loop, this)).toList();
   }
@@ -74,10 +72,12 @@ final class Listener implements BoundSocket {
   @Override
   public void serve(FrontendState frontend) {
     this.frontend = frontend;
+    Listening former = description;
+    description = new Listening(frontend.id(), former.requested(), former.actual());
   }
 
   @Override
   public Listening describe() {
-    return new Listening(frontend.id(), requested, actual);
+    return description;
   }
 }
