@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A plan holds the resulting frontends and the ports that cannot be opened on this machine.
  * {@link UserSpacePlane} builds and uses it on the data plane's loop, and it is not thread-safe.
- * Each relevant change builds a complete new plan, which is simpler than an incremental update but
- * takes time proportional to the number of frontends.
+ * Each relevant change builds a complete new plan, which reuses the frontends of unchanged
+ * services.
  *
  * @since 0.2.0
  */
@@ -73,6 +73,12 @@ public final class FrontendPlan {
    * plane cannot forward datagrams.
    */
   private final Set<ServiceFrontend> unreachableUdpPorts = new LinkedHashSet<>();
+
+  /** The nodes that run on other machines. */
+  private final Set<NodeId> elsewhere = new HashSet<>();
+
+  /** The number of backends so far whose address was found not to belong to this machine. */
+  private int foreignBackends;
 
   private FrontendPlan(View view, EndpointTable endpoints, MachineAddresses machine) {
     this.view = view;
@@ -104,8 +110,19 @@ public final class FrontendPlan {
       MachineAddresses machine,
       Set<NodeId> halted,
       Set<ServiceId> down) {
+    return of(view, endpoints, machine, halted, down, new FrontendCache());
+  }
+
+  /** Computes a plan that reuses the frontends in the cache, and adds new frontends to it. */
+  static FrontendPlan of(
+      View view,
+      EndpointTable endpoints,
+      MachineAddresses machine,
+      Set<NodeId> halted,
+      Set<ServiceId> down,
+      FrontendCache cache) {
     FrontendPlan plan = new FrontendPlan(view, endpoints, machine);
-    plan.fill(halted, down);
+    plan.fill(halted, down, cache);
     return plan;
   }
 
@@ -114,45 +131,89 @@ public final class FrontendPlan {
     return frontends;
   }
 
-  private void fill(Set<NodeId> halted, Set<ServiceId> down) {
+  private void fill(Set<NodeId> halted, Set<ServiceId> down, FrontendCache cache) {
     Map<NodeId, String> addresses = new LinkedHashMap<>();
     for (Node node : view.nodes()) {
       if (!address(node).isEmpty() && isAddressHere(node) && !halted.contains(node.id())) {
         addresses.put(node.id(), address(node));
       }
+      if (machine.neighbours().elsewhere().test(node)) {
+        elsewhere.add(node.id());
+      }
     }
+    cache.useNodes(addresses, elsewhere, firstLocalNode());
     boolean apart = Set.copyOf(addresses.values()).size() == addresses.size();
     Set<String> ofOneNode = new HashSet<>();
     for (ServiceFrontend place : endpoints.frontends()) {
       if (isSupported(place) && (place.address() != null || !down.contains(place.service()))) {
-        ServiceBalancing how = balancing(view, place.service());
-        if (how.options().sameNodeFirst() && isOpenOnAllNodes(place) && apart) {
-          NodeId here = firstLocalNode();
-          addresses.forEach(
-              (node, address) -> {
-                List<InetSocketAddress> binds = new ArrayList<>();
-                binds.add(socket(address, place.port()));
-                if (node.equals(here)) {
-                  binds.addAll(outside(place));
-                }
-                frontends.add(frontend(place, how, binds, node));
-              });
-          if (localhost) {
-            frontends.add(frontend(place, how, List.of(socket(LOCALHOST, place.port())), null));
-          }
+        List<Frontend> cached = cache.get(place);
+        if (cached != null && holdsLocalBackends(place)) {
+          frontends.addAll(cached);
           continue;
         }
-        List<InetSocketAddress> binds = binds(place, addresses);
-        if (binds.isEmpty()) {
-          continue;
-        }
-        if (place.kind() == ServiceFrontend.Kind.HOST
-            && !ofOneNode.add(place.protocol() + " " + binds)) {
-          conflictingHostPorts.add(place);
-        } else {
-          frontends.add(frontend(place, how, binds, null));
+        int first = frontends.size();
+        int foreignBefore = foreignBackends;
+        addFrontends(place, addresses, apart, ofOneNode);
+        if (foreignBackends == foreignBefore && isCacheable(place)) {
+          cache.put(place, frontends.subList(first, frontends.size()));
         }
       }
+    }
+  }
+
+  /**
+   * Checks whether the frontends of a port may be reused. Mapped ports and the addresses of network
+   * interfaces can change without a commit. Each plan must also find the conflicts between
+   * host-mode ports, and the unreachable UDP ports, in order to report them.
+   */
+  private boolean isCacheable(ServiceFrontend place) {
+    return ports == null
+        && place.bind().isEmpty()
+        && place.kind() != ServiceFrontend.Kind.HOST
+        && (unreachableUdpPorts.isEmpty() || !unreachableUdpPorts.contains(place));
+  }
+
+  /**
+   * Checks whether this machine still holds the addresses of a port's local tasks, which can change
+   * without a commit.
+   */
+  private boolean holdsLocalBackends(ServiceFrontend place) {
+    for (ServiceFrontend.Backend backend : place.backends()) {
+      if (!isElsewhere(backend.node()) && !machine.held().test(backend.address())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void addFrontends(
+      ServiceFrontend place, Map<NodeId, String> addresses, boolean apart, Set<String> ofOneNode) {
+    ServiceBalancing how = balancing(view, place.service());
+    if (how.options().sameNodeFirst() && isOpenOnAllNodes(place) && apart) {
+      NodeId here = firstLocalNode();
+      addresses.forEach(
+          (node, address) -> {
+            List<InetSocketAddress> binds = new ArrayList<>();
+            binds.add(socket(address, place.port()));
+            if (node.equals(here)) {
+              binds.addAll(outside(place));
+            }
+            frontends.add(frontend(place, how, binds, node));
+          });
+      if (localhost) {
+        frontends.add(frontend(place, how, List.of(socket(LOCALHOST, place.port())), null));
+      }
+      return;
+    }
+    List<InetSocketAddress> binds = binds(place, addresses);
+    if (binds.isEmpty()) {
+      return;
+    }
+    if (place.kind() == ServiceFrontend.Kind.HOST
+        && !ofOneNode.add(place.protocol() + " " + binds)) {
+      conflictingHostPorts.add(place);
+    } else {
+      frontends.add(frontend(place, how, binds, null));
     }
   }
 
@@ -184,8 +245,7 @@ public final class FrontendPlan {
   }
 
   private boolean isElsewhere(NodeId id) {
-    Node node = view.node(id);
-    return node != null && machine.neighbours().elsewhere().test(node);
+    return elsewhere.contains(id);
   }
 
   private boolean isSupported(ServiceFrontend place) {
@@ -313,7 +373,11 @@ public final class FrontendPlan {
           ports == null
               ? new InetSocketAddress(backend.address().toInetAddress(), backend.port())
               : ports.find(backend.address(), backend.port());
-      if (at != null && (machine.held().test(backend.address()) || isReportedAddress(backend))) {
+      boolean held = machine.held().test(backend.address());
+      if (!held) {
+        foreignBackends++;
+      }
+      if (at != null && (held || isReportedAddress(backend))) {
         backends.add(
             new Backend(backend.task().toString(), at, backend.node().equals(node), weight));
       }
@@ -381,7 +445,12 @@ public final class FrontendPlan {
         .forEach(node -> nodes.merge(node.status().address(), node.hostname(), (one, other) -> ""));
     Map<String, @Nullable Service> services = new HashMap<>();
     List<ClosedPort> problems = new ArrayList<>();
+    boolean allOpen =
+        failures.isEmpty() && unreachableUdpPorts.isEmpty() && conflictingHostPorts.isEmpty();
     for (ServiceFrontend place : endpoints.frontends()) {
+      if (allOpen && place.protocol() != PortSpec.Protocol.SCTP && place.bind().isEmpty()) {
+        continue;
+      }
       Service service = view.service(place.service());
       services.put(place.id(), service);
       if (place.protocol() == PortSpec.Protocol.SCTP

@@ -75,6 +75,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private final Loop loop;
   private final MachineAddresses machine;
   private final EndpointTable endpoints;
+  private final FrontendCache cache = new FrontendCache();
   private final NamePlane names;
   private final @Nullable BackendRelays relays;
   private final List<Waiting> waiting = new ArrayList<>();
@@ -214,6 +215,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
    */
   void reset(View state) {
     view = state;
+    cache.clear();
     endpoints.reset(state);
     names.reset(state);
     dirty = true;
@@ -228,6 +230,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private void follow(Commit commit) {
     view = commit.after();
     names.follow(commit);
+    cache.invalidate(commit.changes(), endpoints);
     dirty |= !endpoints.apply(commit.changes(), view).isEmpty();
     for (Change change : commit.changes()) {
       dirty |= change.latest() instanceof Node && changesNodeAddress(change);
@@ -254,7 +257,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       return;
     }
     dirty = false;
-    FrontendPlan plan = FrontendPlan.of(view, endpoints, machine, halted, down);
+    FrontendPlan plan = FrontendPlan.of(view, endpoints, machine, halted, down, cache);
     if (plan.frontends().isEmpty() && balancer == null) {
       inForce(view.revision(), plan.problems(List.of()));
       return;
