@@ -23,16 +23,16 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description =
         "Runs benchmarks of Swarm4J and compares the results with their targets. Without a name, it"
-            + " runs all benchmarks except docker, failover, footprint, handover, loss-drain, member,"
-            + " node, sessions and usage.")
+            + " runs all benchmarks except cluster, docker, failover, footprint, handover,"
+            + " loss-drain, member, node, sessions and usage.")
 public final class BenchCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(BenchCommand.class);
 
   @Parameters(
       description =
           "Benchmarks to run: start, create, scale, place, place-large, heap, logs, commit,"
-              + " transact, read, snapshot, failover, handover, member, sessions, lb, health, dns,"
-              + " api, metrics, scopes, usage, kernel, update, move, loss, loss-drain,"
+              + " transact, read, cluster, snapshot, failover, handover, member, sessions, lb,"
+              + " health, dns, api, metrics, scopes, usage, kernel, update, move, loss, loss-drain,"
               + " sim-case, sim-day, sim-large, node, footprint, docker.")
   private List<String> names = new ArrayList<>();
 

@@ -20,6 +20,7 @@ enum Benchmark {
   COMMIT(CommitBench::writes, Program.ETCD),
   TRANSACT(CommitBench::transactions, Program.ETCD),
   READ(ReadBench::run, Program.ETCD),
+  CLUSTER(ClusterBench::run, Program.ETCD, Program.KILL),
   SNAPSHOT(SnapshotBench::run),
   FAILOVER(FailoverBench::run),
   HANDOVER(HandoverBench::run),
@@ -64,6 +65,7 @@ enum Benchmark {
    */
   boolean isOnRequest() {
     return this == DOCKER
+        || this == CLUSTER
         || this == NODE
         || this == FOOTPRINT
         || this == FAILOVER

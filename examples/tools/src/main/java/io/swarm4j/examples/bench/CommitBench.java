@@ -45,7 +45,7 @@ final class CommitBench {
         for (int size : new int[] {SMALL, LARGE}) {
           List<List<CommitLoad>> loads = bench.alternate(List.of(swarm, etcd), window, size);
           all.add(
-              new Cell(
+              Cell.inOneJvm(
                       "commit",
                       "updates/s",
                       window,
@@ -67,14 +67,14 @@ final class CommitBench {
     CommitBench bench = new CommitBench(extent);
     try (CommitTarget swarm = new TransactionTarget();
         EtcdTarget etcd = EtcdTarget.start()) {
-      List<CommitTarget> targets = List.of(swarm, etcd.transactions(), etcd);
+      List<CommitTarget> targets = List.of(swarm, etcd.transactions(true), etcd);
       bench.load(swarm, 64, SMALL, TRANSACTION_WARM_UP_SECONDS);
       targets.forEach(target -> bench.load(target, 64, SMALL, WARM_UP_SECONDS));
       List<Measurement> all = new ArrayList<>();
       for (int window : WINDOWS) {
         List<List<CommitLoad>> loads = bench.alternate(targets, window, SMALL);
         Cell cell =
-            new Cell(
+            Cell.inOneJvm(
                 "transact",
                 "updates/s",
                 window,
@@ -108,21 +108,33 @@ final class CommitBench {
    * Swarm4J's samples for one number of concurrent operations and one size. A single operation at a
    * time is judged by its latency, and concurrent operations are judged by their throughput.
    *
-   * @param rate the name of the throughput
    * @param target the multiple of etcd's latency or throughput that Swarm4J should reach
    */
-  record Cell(
-      String benchmark, String rate, int window, int size, double target, List<CommitLoad> ours) {
+  record Cell(String name, int window, double target, List<CommitLoad> ours) {
+
+    /**
+     * Returns a cell whose name says that the managers share a JVM, which keeps it out of the
+     * chart.
+     *
+     * @param rate the name of the throughput
+     */
+    static Cell inOneJvm(
+        String benchmark, String rate, int window, int size, double target, List<CommitLoad> ours) {
+      String name =
+          String.format(
+              Locale.ROOT,
+              "%s %s: %s, window %d, %d B",
+              benchmark,
+              RatioChart.IN_ONE_JVM,
+              window == 1 ? "median latency" : rate,
+              window,
+              size);
+      return new Cell(name, window, target, ours);
+    }
 
     Measurement comparedWith(String unit, String etcdVersion, List<CommitLoad> theirs) {
       return new Measurement(
-          String.format(
-              Locale.ROOT,
-              "%s: %s, window %d, %d B",
-              benchmark,
-              isLatency() ? "median latency" : rate,
-              window,
-              size),
+          name,
           unit,
           IntStream.range(0, ours.size())
               .mapToDouble(i -> figure(ours.get(i)) / figure(theirs.get(i)))

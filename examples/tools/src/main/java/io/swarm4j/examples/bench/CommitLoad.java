@@ -2,6 +2,7 @@ package io.swarm4j.examples.bench;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
  * @param perSecond the confirmed writes per second
  * @param medianMicros the median latency
  * @param p99Micros the 99th percentile of the latency
- * @param cpuMicros the processor time per write, in this JVM and its child processes together
+ * @param cpuMicros the processor time per write, in the client and the members together
  */
 record CommitLoad(double perSecond, double medianMicros, double p99Micros, double cpuMicros) {
   private static final int KEYS = 1_000;
@@ -21,18 +22,28 @@ record CommitLoad(double perSecond, double medianMicros, double p99Micros, doubl
 
   /**
    * Keeps {@code window} writes of {@code bytes} each in flight for the given number of seconds,
-   * and returns the result.
+   * and returns the result. The processor time is that of this JVM and its child processes.
    */
   static CommitLoad run(CommitTarget target, int window, int bytes, double seconds) {
+    ProcessHandle self = ProcessHandle.current();
+    return run(
+        target, window, bytes, seconds, Stream.concat(Stream.of(self), self.children()).toList());
+  }
+
+  /** Runs a load, and counts the processor time of the given processes. */
+  static CommitLoad run(
+      CommitTarget target, int window, int bytes, double seconds, List<ProcessHandle> processes) {
     byte[] value = new byte[bytes];
     long[] nanos = new long[MAX_COUNT];
     AtomicInteger done = new AtomicInteger();
     AtomicReference<Throwable> failure = new AtomicReference<>();
     Semaphore free = new Semaphore(window);
-    long cpuBefore = cpuNanos();
+    long cpuBefore = cpuNanos(processes);
     long begin = System.nanoTime();
     long end = begin + (long) (seconds * 1e9);
-    for (int i = 0; System.nanoTime() < end && i < MAX_COUNT && failure.get() == null; i++) {
+    for (int i = 0;
+        (i == 0 || System.nanoTime() < end) && i < MAX_COUNT && failure.get() == null;
+        i++) {
       free.acquireUninterruptibly();
       long start = System.nanoTime();
       target
@@ -49,9 +60,9 @@ record CommitLoad(double perSecond, double medianMicros, double p99Micros, doubl
     }
     free.acquireUninterruptibly(window);
     double took = (System.nanoTime() - begin) / 1e9;
-    long cpu = cpuNanos() - cpuBefore;
-    if (failure.get() != null || done.get() == 0) {
-      throw new IllegalStateException("a write failed", failure.get());
+    long cpu = cpuNanos(processes) - cpuBefore;
+    if (failure.get() != null) {
+      throw new IllegalStateException("an operation failed: " + failure.get(), failure.get());
     }
     long[] sorted = Arrays.copyOf(nanos, done.get());
     Arrays.sort(sorted);
@@ -62,9 +73,18 @@ record CommitLoad(double perSecond, double medianMicros, double p99Micros, doubl
         cpu / 1e3 / sorted.length);
   }
 
-  private static long cpuNanos() {
-    ProcessHandle self = ProcessHandle.current();
-    return Stream.concat(Stream.of(self), self.children())
+  /** Formats this result as one line, which {@link #parse} reads in another process. */
+  String format() {
+    return perSecond + " " + medianMicros + " " + p99Micros + " " + cpuMicros;
+  }
+
+  static CommitLoad parse(String line) {
+    double[] values = Stream.of(line.split(" ")).mapToDouble(Double::parseDouble).toArray();
+    return new CommitLoad(values[0], values[1], values[2], values[3]);
+  }
+
+  private static long cpuNanos(List<ProcessHandle> processes) {
+    return processes.stream()
         .flatMap(process -> process.info().totalCpuDuration().stream())
         .mapToLong(Duration::toNanos)
         .sum();

@@ -14,6 +14,7 @@ interface CommitTarget extends AutoCloseable {
    */
   CompletionStage<?> put(int key, byte[] value);
 
+  /** Stops the store if this target owns it. By default, this method does nothing. */
   @Override
-  void close();
+  default void close() {}
 }

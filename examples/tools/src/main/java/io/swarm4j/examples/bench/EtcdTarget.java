@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 final class EtcdTarget implements CommitTarget {
   private static final int MEMBERS = 3;
   private static final int START_SECONDS = 30;
+  private static final int STATUS_ATTEMPTS = 3;
   private static final int RETRY_MILLIS = 10;
   private static final Duration RECEIPT_LIFE = Duration.ofHours(24);
   private static final int FINGERPRINT_BYTES = 16;
@@ -31,6 +32,7 @@ final class EtcdTarget implements CommitTarget {
   private final List<EtcdClient> clients;
   private final int leader;
   private final String version;
+  private final AtomicLong requests = new AtomicLong();
 
   private EtcdTarget(BenchFolder folder, List<Process> processes, List<EtcdClient> clients)
       throws InterruptedException {
@@ -42,17 +44,27 @@ final class EtcdTarget implements CommitTarget {
   }
 
   static EtcdTarget start() {
+    return start(/* peerTls= */ false);
+  }
+
+  /** Starts members that use TLS between each other. Clients still connect without TLS. */
+  static EtcdTarget startWithPeerTls() {
+    return start(/* peerTls= */ true);
+  }
+
+  private static EtcdTarget start(boolean peerTls) {
+    String peerPrefix = peerTls ? "https://127.0.0.1:" : "http://127.0.0.1:";
     BenchFolder folder = BenchFolder.make();
     List<Process> processes = new ArrayList<>();
     try {
       int[] ports = freePorts(2 * MEMBERS);
       List<String> cluster = new ArrayList<>();
       for (int i = 0; i < MEMBERS; i++) {
-        cluster.add("e" + i + "=http://127.0.0.1:" + ports[MEMBERS + i]);
+        cluster.add("e" + i + "=" + peerPrefix + ports[MEMBERS + i]);
       }
       for (int i = 0; i < MEMBERS; i++) {
         String client = "http://127.0.0.1:" + ports[i];
-        String peer = "http://127.0.0.1:" + ports[MEMBERS + i];
+        String peer = peerPrefix + ports[MEMBERS + i];
         processes.add(
             new ProcessBuilder(
                     Program.ETCD.file(),
@@ -63,6 +75,7 @@ final class EtcdTarget implements CommitTarget {
                     "--listen-peer-urls=" + peer,
                     "--initial-advertise-peer-urls=" + peer,
                     "--initial-cluster=" + String.join(",", cluster),
+                    "--peer-auto-tls=" + peerTls,
                     "--log-level=error")
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -122,7 +135,20 @@ final class EtcdTarget implements CommitTarget {
 
   /** Reads a key at the leader or at a follower. */
   CompletionStage<?> get(int key, boolean atLeader) {
-    return clients.get(atLeader ? leader : (leader + 1) % MEMBERS).get(utf8("c" + key));
+    return client(atLeader).get(utf8("c" + key));
+  }
+
+  private EtcdClient client(boolean atLeader) {
+    return clients.get(atLeader ? leader : (leader + 1) % MEMBERS);
+  }
+
+  /** Fails unless the member that was the leader at the start is the leader now. */
+  void requireSameLeader() {
+    // A busy member can miss the deadline of a status request.
+    if (IntStream.range(0, STATUS_ATTEMPTS).noneMatch(attempt -> clients.get(leader).leads())) {
+      throw new IllegalStateException(
+          "etcd's leader lost the leadership during the run; repeat it on an idle machine");
+    }
   }
 
   /**
@@ -131,21 +157,12 @@ final class EtcdTarget implements CommitTarget {
    * expires. Unlike Swarm4J, the client computes no fingerprint of the request, and etcd deletes no
    * receipt during the benchmark.
    */
-  CommitTarget transactions() {
-    EtcdClient client = clients.get(leader);
+  CommitTarget transactions(boolean atLeader) {
+    EtcdClient client = client(atLeader);
     long lease = client.grantLease(RECEIPT_LIFE);
-    AtomicLong requests = new AtomicLong();
-    return new CommitTarget() {
-      @Override
-      public CompletionStage<?> put(int key, byte[] value) {
-        byte[] receipt = utf8("r" + requests.incrementAndGet());
-        return client.putOnce(utf8("c" + key), value, receipt, new byte[FINGERPRINT_BYTES], lease);
-      }
-
-      @Override
-      public void close() {
-        // The enclosing target owns the cluster.
-      }
+    return (key, value) -> {
+      byte[] receipt = utf8("r" + requests.incrementAndGet());
+      return client.putOnce(utf8("c" + key), value, receipt, new byte[FINGERPRINT_BYTES], lease);
     };
   }
 

@@ -5,6 +5,7 @@ import io.swarm4j.Records;
 import io.swarm4j.Workers;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
+import io.swarm4j.node.SwarmNodeBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,15 +53,17 @@ final class MemberApplication {
             .singleton("billing", MemberApplication::hold)
             .sharded("consume", SHARDS, MemberApplication::hold)
             .build();
-    SwarmNode node =
-        BenchNode.builder(args)
-            .members(List.of(System.getProperty(MEMBERS).split(",")))
-            .listen(System.getProperty(LISTEN))
-            .secret("the secret of a cluster on this machine")
-            .declare(workers)
-            .start();
+    SwarmNode node = builder(args).declare(workers).start();
     PlainApplication.serveHttp();
     BenchNode.serve(node, new MemberApplication(node, Path.of(args[0]))::execute);
+  }
+
+  /** Returns a builder for the member whose addresses are in the system properties. */
+  static SwarmNodeBuilder builder(String[] args) {
+    return BenchNode.builder(args)
+        .members(List.of(System.getProperty(MEMBERS).split(",")))
+        .listen(System.getProperty(LISTEN))
+        .secret("the secret of a cluster on this machine");
   }
 
   private static void hold(Lease lease) throws InterruptedException {

@@ -16,6 +16,7 @@ record Program(String file, String debianPackage) {
   static final Program ETCD = new Program(onPath("etcd"), "etcd-server");
   static final Program HAPROXY = new Program("/usr/sbin/haproxy", "haproxy");
   static final Program IPERF = new Program("/usr/bin/iperf3", "iperf3");
+  static final Program KILL = new Program(onPath("kill"), "procps");
   static final Program NFT = new Program("/usr/sbin/nft", "nftables");
   static final Program NGINX = new Program("/usr/sbin/nginx", "nginx-light");
   static final Program NGINX_STREAM =

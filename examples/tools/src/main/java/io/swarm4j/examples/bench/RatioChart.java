@@ -17,6 +17,12 @@ import java.util.regex.Pattern;
  * rows.
  */
 final class RatioChart {
+  /**
+   * Marks the name of a row whose managers share a JVM. The chart omits such a row, because the
+   * peer runs as separate processes.
+   */
+  static final String IN_ONE_JVM = "in one JVM";
+
   /** Matches a result that is itself a ratio, such as {@code 2.9 of etcd's puts}. */
   private static final Pattern RATIO_AS_RESULT = Pattern.compile("([\\d.]+) of (\\w+)'s(.*)");
 
@@ -46,6 +52,9 @@ final class RatioChart {
 
   private static Optional<Bar> bar(String[] cells) {
     String name = cells[1].strip();
+    if (name.contains(IN_ONE_JVM)) {
+      return Optional.empty();
+    }
     boolean isRate = name.contains("/s") || cells[2].contains("/s");
     Matcher result = RATIO_AS_RESULT.matcher(cells[2].strip());
     Matcher peer = RATIO_OF_PEER.matcher(cells[3].strip());

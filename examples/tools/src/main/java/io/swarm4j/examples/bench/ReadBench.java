@@ -49,7 +49,7 @@ final class ReadBench implements AutoCloseable {
           loads.load(targets.get(1), window, BYTES, 1);
           List<List<CommitLoad>> samples = loads.alternate(targets, window, BYTES);
           all.add(
-              new CommitBench.Cell(
+              CommitBench.Cell.inOneJvm(
                       atLeader ? "read at the leader" : "read at a follower",
                       "reads/s",
                       window,
@@ -100,17 +100,7 @@ final class ReadBench implements AutoCloseable {
 
   /** Returns a target that makes the same read for each operation of a {@link CommitLoad}. */
   private static CommitTarget repeating(Supplier<CompletionStage<?>> read) {
-    return new CommitTarget() {
-      @Override
-      public CompletionStage<?> put(int key, byte[] value) {
-        return read.get();
-      }
-
-      @Override
-      public void close() {
-        // The benchmark owns the cluster.
-      }
-    };
+    return (key, value) -> read.get();
   }
 
   @Override

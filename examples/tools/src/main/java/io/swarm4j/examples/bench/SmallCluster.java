@@ -81,7 +81,7 @@ final class SmallCluster implements AutoCloseable {
   }
 
   /** Returns the system properties with the addresses, for each member of a new cluster. */
-  private static List<List<String>> addresses(int size) {
+  static List<List<String>> addresses(int size) {
     int first = MemberCluster.freePorts(size);
     List<String> all =
         IntStream.range(0, size).mapToObj(i -> "127.0.0.1:" + (first + 2 * i)).toList();
@@ -165,11 +165,15 @@ final class SmallCluster implements AutoCloseable {
                 == MemberApplication.SHARDS + 1);
   }
 
+  void await(String what, BooleanSupplier condition) {
+    await(processes, what, condition);
+  }
+
   /**
    * Polls a condition. A command that fails is repeated as long as all processes run, because a
    * member rejects some commands during an election.
    */
-  void await(String what, BooleanSupplier condition) {
+  static void await(List<BenchProcess> processes, String what, BooleanSupplier condition) {
     long begun = System.nanoTime();
     String failure = "";
     while (System.nanoTime() - begun < TIMEOUT.toNanos()) {
@@ -178,7 +182,7 @@ final class SmallCluster implements AutoCloseable {
           return;
         }
       } catch (CompletionException refused) {
-        requireAlive();
+        processes.forEach(BenchProcess::requireAlive);
         failure = "; the last failure was: " + BenchCommand.reason(refused);
       }
       LockSupport.parkNanos(POLL.toNanos());

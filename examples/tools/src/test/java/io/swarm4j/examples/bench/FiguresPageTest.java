@@ -108,6 +108,13 @@ class FiguresPageTest {
   }
 
   @Test
+  void theChartOmitsRowsWhoseManagersShareAJvm() {
+    String row = "| commit in one JVM: updates/s | 3.6 of etcd's | etcd 5,500/s | 2026-01-01 |";
+
+    assertThat(RatioChart.bars(List.of(row))).isEmpty();
+  }
+
+  @Test
   void aPageWithoutATableIsRefusedAndLeftAsItIs() throws IOException {
     Path page = Files.writeString(dir.resolve("other.md"), "text\n");
 
