@@ -3,13 +3,14 @@ package io.swarm4j.node.internal.rpc;
 import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInitializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,16 +21,31 @@ import org.jspecify.annotations.Nullable;
  * Thousands of simultaneous handshakes would delay every heartbeat, and would all time out
  * together. The newest waiting connection is admitted first, because its client is the least likely
  * to give up before the handshake completes.
+ *
+ * <p>An admitted connection has a <em>turn</em>, during which it counts against the limit. The turn
+ * ends when the handshake finishes, when the connection closes, or when the server has waited too
+ * long for the client. The server's own delays do not count as waiting, so a slow server admits
+ * connections only as fast as it completes their handshakes.
+ *
+ * <p>The turns and the queue are confined to the event loop of the server channel.
  */
 final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   static final int AT_A_TIME = 32;
   static final int MAX_WAITING = 4096;
 
   /**
-   * How long a handshake counts against the concurrency limit, so that a stalled client cannot
-   * block other clients.
+   * How long the server waits for a client in total before the turn ends, so that a stalled client
+   * cannot block other clients.
    */
   static final long TURN_MILLIS = 500;
+
+  /**
+   * The number of consecutive timers that make up a turn. An event loop reads its sockets between
+   * two timers, so this must exceed the three reads that a handshake can need, for the ClientHello,
+   * the client's certificate and its HTTP/2 settings. More timers would let a stalled client keep
+   * its turn longer on a busy server.
+   */
+  static final int STEPS = 5;
 
   /**
    * How long a connection may wait for its TLS handshake to begin before it is dropped. The
@@ -38,7 +54,7 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
    */
   static final long WAIT_MILLIS = 6000;
 
-  private final Map<SocketAddress, Future<?>> turns = new HashMap<>();
+  private final Set<SocketAddress> turns = new HashSet<>();
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private volatile @Nullable ChannelHandlerContext listener;
 
@@ -75,21 +91,16 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
       "FutureReturnValueIgnored") // The ignored future only reports the connection's close.
   private void admit(ChannelHandlerContext context, Channel connection) {
     SocketAddress client = connection.remoteAddress();
-    Runnable end = () -> endTurn(context, client);
-    Future<?> former =
-        turns.put(client, context.executor().schedule(end, TURN_MILLIS, TimeUnit.MILLISECONDS));
-    if (former != null) {
-      former.cancel(false);
+    if (client != null) { // A connection that has already been closed may have no address.
+      turns.add(client);
+      connection.pipeline().addLast(new TurnTimer(client));
     }
     context.fireChannelRead(connection);
     connection.closeFuture().addListener(closed -> ended(client));
   }
 
   private void endTurn(ChannelHandlerContext context, SocketAddress client) {
-    Future<?> turn = turns.remove(client);
-    if (turn != null) {
-      turn.cancel(false);
-    }
+    turns.remove(client);
     while (turns.size() < AT_A_TIME && !waiting.isEmpty()) {
       Waiting newest = waiting.removeLast();
       newest.expiry().cancel(false);
@@ -111,5 +122,39 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
       dropOldest();
     }
     context.fireChannelInactive();
+  }
+
+  /**
+   * Ends a turn after {@link #TURN_MILLIS}, not counting the time by which the connection's event
+   * loop is behind.
+   *
+   * <p>The timer runs in steps on that event loop, and each step schedules the next. A step that is
+   * late because the loop was busy therefore counts only with its nominal length. Input from the
+   * client never restarts the timer, so a client gains nothing by sending its bytes one by one.
+   */
+  private final class TurnTimer extends ChannelInitializer<Channel> {
+    private final SocketAddress client;
+
+    TurnTimer(SocketAddress client) {
+      this.client = client;
+    }
+
+    @Override
+    protected void initChannel(Channel connection) {
+      countDown(connection, STEPS);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // Ending a turn twice has no effect.
+    private void countDown(Channel connection, int steps) {
+      if (!connection.isOpen()) {
+        return; // The close has ended the turn, and a new connection may have the same address.
+      }
+      if (steps == 0) {
+        ended(client);
+      } else {
+        Runnable next = () -> countDown(connection, steps - 1);
+        connection.eventLoop().schedule(next, TURN_MILLIS / STEPS, TimeUnit.MILLISECONDS);
+      }
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.swarm4j.node.internal.rpc;
 
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.AT_A_TIME;
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.MAX_WAITING;
+import static io.swarm4j.node.internal.rpc.HandshakeQueue.STEPS;
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.TURN_MILLIS;
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.WAIT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,11 +17,15 @@ import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class HandshakeQueueTest {
+  private static final long TICK_MILLIS = 10;
+
   private final HandshakeQueue queue = new HandshakeQueue();
   private final EmbeddedChannel listener = new EmbeddedChannel(queue);
-  private final List<Channel> clients = new ArrayList<>();
+  private final List<EmbeddedChannel> clients = new ArrayList<>();
 
   @BeforeEach
   void stopTheClock() {
@@ -40,14 +45,46 @@ class HandshakeQueueTest {
         .endsWith(clients.get(AT_A_TIME + 2), clients.get(AT_A_TIME + 1));
   }
 
-  @Test
-  void clientsThatStandStillLoseTheirTurnButNotTheirConnection() {
-    connect(AT_A_TIME + 1);
+  enum Stall {
+    SILENT,
+    TRICKLING,
+    AFTER_EARLY_HELLO,
+    AFTER_LATE_HELLO
+  }
 
-    pass(TURN_MILLIS);
+  @ParameterizedTest
+  @EnumSource
+  void stalledClientsLoseTheirTurnOnTimeButKeepTheirConnection(Stall stall) {
+    connect(2 * AT_A_TIME);
 
-    assertThat(admitted()).hasSize(AT_A_TIME + 1);
+    for (long waited = 0; waited < TURN_MILLIS; waited += TICK_MILLIS) {
+      assertThat(admitted()).hasSize(AT_A_TIME);
+      for (EmbeddedChannel client : clients.subList(0, AT_A_TIME)) {
+        if (stall == Stall.TRICKLING) {
+          client.writeInbound("one byte");
+        } else if ((stall == Stall.AFTER_EARLY_HELLO && waited == 0)
+            || (stall == Stall.AFTER_LATE_HELLO && waited == TURN_MILLIS - TICK_MILLIS)) {
+          client.writeInbound("ClientHello");
+          client.writeOutbound("ServerHello");
+        }
+      }
+      pass(TICK_MILLIS);
+    }
+
+    assertThat(admitted()).hasSize(2 * AT_A_TIME);
     assertThat(clients).allMatch(Channel::isOpen);
+  }
+
+  @Test
+  void aServerThatIsAlwaysBehindEndsTheTurnsOfStalledClientsAfterTheLastStep() {
+    connect(2 * AT_A_TIME);
+
+    for (int step = 0; step < STEPS; step++) {
+      assertThat(admitted()).hasSize(AT_A_TIME);
+      passWhileBusy(TURN_MILLIS);
+    }
+
+    assertThat(admitted()).hasSize(2 * AT_A_TIME);
   }
 
   @Test
@@ -83,20 +120,30 @@ class HandshakeQueueTest {
   private void connect(int count) {
     for (int i = 0; i < count; i++) {
       SocketAddress address = InetSocketAddress.createUnresolved("client", clients.size());
-      Channel client =
+      EmbeddedChannel client =
           new EmbeddedChannel() {
             @Override
             protected SocketAddress remoteAddress0() {
               return address;
             }
           };
+      client.freezeTime();
       clients.add(client);
       listener.writeInbound(client);
     }
   }
 
   private void pass(long millis) {
+    for (long passed = 0; passed < millis; passed += TICK_MILLIS) {
+      passWhileBusy(TICK_MILLIS);
+    }
+  }
+
+  /** Advances the clocks of all channels, and only then runs the timers that have become due. */
+  private void passWhileBusy(long millis) {
     listener.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
+    clients.forEach(client -> client.advanceTimeBy(millis, TimeUnit.MILLISECONDS));
+    clients.forEach(EmbeddedChannel::runPendingTasks);
     listener.runPendingTasks();
   }
 
