@@ -3,9 +3,10 @@ package io.swarm4j.node.internal.rpc;
 import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
@@ -27,10 +28,16 @@ import org.jspecify.annotations.Nullable;
  * long for the client. The server's own delays do not count as waiting, so a slow server admits
  * connections only as fast as it completes their handshakes.
  *
- * <p>The turns and the queue are confined to the event loop of the server channel.
+ * <p>Concurrent handshakes also delay each other and the registrations that follow them, which a
+ * node abandons after 8 s. Each handshake that the server itself has delayed therefore lowers the
+ * limit by one. A turn that ends in any other way raises the limit by one, so stalled clients
+ * cannot keep it low.
+ *
+ * <p>The limit, the turns and the queue are confined to the event loop of the server channel.
  */
 final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   static final int AT_A_TIME = 32;
+  static final int MIN_AT_A_TIME = 8;
   static final int MAX_WAITING = 4096;
 
   /**
@@ -38,6 +45,12 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
    * cannot block other clients.
    */
   static final long TURN_MILLIS = 500;
+
+  /**
+   * The duration from which a handshake that finishes within its turn counts as delayed by the
+   * server. The client can account for at most {@link #TURN_MILLIS} of this time.
+   */
+  static final long SLOW_MILLIS = 2 * TURN_MILLIS;
 
   /**
    * The number of consecutive timers that make up a turn. An event loop reads its sockets between
@@ -54,8 +67,11 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
    */
   static final long WAIT_MILLIS = 6000;
 
-  private final Set<SocketAddress> turns = new HashSet<>();
+  /** Maps each client that has a turn to a timer that is due after {@link #SLOW_MILLIS}. */
+  private final Map<SocketAddress, ScheduledFuture<?>> turns = new HashMap<>();
+
   private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private int limit = AT_A_TIME;
   private volatile @Nullable ChannelHandlerContext listener;
 
   private record Waiting(Channel connection, Future<?> expiry) {}
@@ -64,7 +80,7 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext context, Object accepted) {
     listener = context;
     Channel connection = (Channel) accepted;
-    if (turns.size() < AT_A_TIME) {
+    if (turns.size() < limit) {
       admit(context, connection);
       return;
     }
@@ -77,31 +93,40 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Reports that the handshake with a client has finished or failed, so that the next connection
-   * can be admitted. This method can be called from any thread.
+   * Reports that the handshake with a client has finished, so that the next connection can be
+   * admitted. This method can be called from any thread.
    */
   void ended(@Nullable SocketAddress client) {
+    endTurnLater(client, /* finished= */ true);
+  }
+
+  private void endTurnLater(@Nullable SocketAddress client, boolean finished) {
     ChannelHandlerContext context = listener;
     if (context != null && client != null) {
-      context.executor().execute(() -> endTurn(context, client));
+      context.executor().execute(() -> endTurn(context, client, finished));
     }
   }
 
-  @SuppressWarnings(
-      "FutureReturnValueIgnored") // The ignored future only reports the connection's close.
+  @SuppressWarnings("FutureReturnValueIgnored") // Neither a close nor an empty timer can fail.
   private void admit(ChannelHandlerContext context, Channel connection) {
     SocketAddress client = connection.remoteAddress();
     if (client != null) { // A connection that has already been closed may have no address.
-      turns.add(client);
+      turns.put(client, context.executor().schedule(() -> {}, SLOW_MILLIS, TimeUnit.MILLISECONDS));
       connection.pipeline().addLast(new TurnTimer(client));
     }
     context.fireChannelRead(connection);
-    connection.closeFuture().addListener(closed -> ended(client));
+    connection.closeFuture().addListener(closed -> endTurnLater(client, /* finished= */ false));
   }
 
-  private void endTurn(ChannelHandlerContext context, SocketAddress client) {
-    turns.remove(client);
-    while (turns.size() < AT_A_TIME && !waiting.isEmpty()) {
+  private void endTurn(ChannelHandlerContext context, SocketAddress client, boolean finished) {
+    ScheduledFuture<?> slow = turns.remove(client);
+    if (slow == null) {
+      return;
+    }
+    boolean delayed = finished && slow.getDelay(TimeUnit.NANOSECONDS) <= 0;
+    slow.cancel(false);
+    limit = delayed ? Math.max(MIN_AT_A_TIME, limit - 1) : Math.min(AT_A_TIME, limit + 1);
+    while (turns.size() < limit && !waiting.isEmpty()) {
       Waiting newest = waiting.removeLast();
       newest.expiry().cancel(false);
       admit(context, newest.connection());
@@ -150,7 +175,7 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
         return; // The close has ended the turn, and a new connection may have the same address.
       }
       if (steps == 0) {
-        ended(client);
+        endTurnLater(client, /* finished= */ false);
       } else {
         Runnable next = () -> countDown(connection, steps - 1);
         connection.eventLoop().schedule(next, TURN_MILLIS / STEPS, TimeUnit.MILLISECONDS);

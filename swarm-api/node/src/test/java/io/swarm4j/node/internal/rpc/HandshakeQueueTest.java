@@ -2,6 +2,8 @@ package io.swarm4j.node.internal.rpc;
 
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.AT_A_TIME;
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.MAX_WAITING;
+import static io.swarm4j.node.internal.rpc.HandshakeQueue.MIN_AT_A_TIME;
+import static io.swarm4j.node.internal.rpc.HandshakeQueue.SLOW_MILLIS;
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.STEPS;
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.TURN_MILLIS;
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.WAIT_MILLIS;
@@ -88,6 +90,54 @@ class HandshakeQueueTest {
   }
 
   @Test
+  void handshakesThatTheServerDelaysLowerTheLimitToItsMinimum() {
+    finishDelayedHandshakes();
+
+    connect(AT_A_TIME);
+
+    assertThat(admitted()).hasSize(MIN_AT_A_TIME);
+  }
+
+  @Test
+  void fastHandshakesRestoreTheLimit() {
+    finishDelayedHandshakes();
+    for (int i = 0; i < AT_A_TIME; i++) {
+      connect(1);
+      finishAdmittedHandshakes();
+    }
+
+    connect(2 * AT_A_TIME);
+
+    assertThat(admitted()).hasSize(AT_A_TIME);
+  }
+
+  @Test
+  void stalledClientsRestoreTheLimitWithinTwoTurnsEvenIfTheServerIsBehind() {
+    finishDelayedHandshakes();
+    connect(3 * AT_A_TIME);
+
+    for (int turn = 0; turn < 2; turn++) {
+      admitted().clear();
+      for (int step = 0; step < STEPS; step++) {
+        passWhileBusy(TURN_MILLIS);
+      }
+    }
+
+    assertThat(admitted()).hasSize(AT_A_TIME);
+  }
+
+  @Test
+  void slowClientsDoNotLowerTheLimit() {
+    connect(AT_A_TIME);
+    pass(SLOW_MILLIS);
+    finishAdmittedHandshakes();
+
+    connect(AT_A_TIME);
+
+    assertThat(admitted()).hasSize(AT_A_TIME);
+  }
+
+  @Test
   void aConnectionThatHasWaitedTooLongIsClosedWithoutAHandshake() {
     connect(AT_A_TIME + 1);
     Channel overtaken = clients.get(AT_A_TIME);
@@ -115,6 +165,19 @@ class HandshakeQueueTest {
     listener.close();
 
     assertThat(clients.subList(AT_A_TIME, AT_A_TIME + 2)).noneMatch(Channel::isOpen);
+  }
+
+  private void finishDelayedHandshakes() {
+    connect(AT_A_TIME);
+    passWhileBusy(SLOW_MILLIS);
+    finishAdmittedHandshakes();
+  }
+
+  private void finishAdmittedHandshakes() {
+    while (!admitted().isEmpty()) {
+      Channel client = listener.readInbound();
+      queue.ended(client.remoteAddress());
+    }
   }
 
   private void connect(int count) {
