@@ -8,7 +8,11 @@ import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.api.Registers;
 import io.swarm4j.internal.assembly.ReplicaBackend;
 import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.sim.internal.Operation.Kind;
 import io.swarm4j.sim.internal.RegisterClient;
+import io.swarm4j.sim.internal.Workload;
+import io.swarm4j.store.Log;
+import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Ids;
@@ -16,17 +20,23 @@ import io.swarm4j.time.Time;
 import io.swarm4j.write.internal.Forwarder;
 import io.swarm4j.write.internal.ReadBarrier;
 import io.swarm4j.write.internal.RequestContext;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the history checker detects bugs that are deliberately injected into the write path.
+ * Checks that the history checker detects bugs that are deliberately injected into the write path
+ * and the read path.
  */
 class WriteDefectsTest {
   @Test
@@ -37,6 +47,33 @@ class WriteDefectsTest {
   @Test
   void twoValuesInOneRevisionAreFound() {
     assertFound(SharesRevisions::new);
+  }
+
+  @Test
+  void aDeposedLeaderThatReadsWithoutConfirmationIsFound() {
+    assertFoundForSeveralSeeds(
+        seed -> new Failover(seed, ReadsWithoutConfirmation::new).run(false));
+  }
+
+  @Test
+  void aFollowerThatAppliesAnEntryThatIsLaterLostIsFound() {
+    assertFoundForSeveralSeeds(seed -> new Failover(seed, sound -> sound).run(true));
+  }
+
+  /** Requires three seeds whose history is rejected with the defect and accepted without it. */
+  private static void assertFoundForSeveralSeeds(LongFunction<List<String>> violationsWithDefect) {
+    int found = 0;
+    for (long seed = 1; seed <= 20 && found < 3; seed++) {
+      List<String> violations = violationsWithDefect.apply(seed);
+      if (!violations.isEmpty()) {
+        assertThat(violations.get(0)).contains("no order of the calls explains");
+        assertThat(new Failover(seed, sound -> sound).run(false))
+            .as("seed %d without the defect", seed)
+            .isEmpty();
+        found++;
+      }
+    }
+    assertThat(found).as("seeds that reveal the defect").isEqualTo(3);
   }
 
   private static void assertFound(Function<ReplicaBackend, StateAccess> defect) {
@@ -74,6 +111,141 @@ class WriteDefectsTest {
     }
   }
 
+  /**
+   * Records the history of a register while the leader and one follower are cut off from the other
+   * three managers. With five managers, an entry can reach a follower without reaching a majority.
+   *
+   * <p>Each manager has a client that only reads. The clients of {@link HistoryStory} all write, so
+   * on the minority's side they soon wait for a commit and read no more.
+   */
+  private static final class Failover implements SimulatedParts {
+    private static final List<String> MANAGERS = List.of("m1", "m2", "m3", "m4", "m5");
+
+    private final long seed;
+    private final Engine engine;
+    private final Map<String, SimulatedLog> logs = new HashMap<>();
+    private final Map<String, Consumer<LogEntry>> proposalListeners = new HashMap<>();
+
+    Failover(long seed, Function<ReplicaBackend, StateAccess> access) {
+      this.seed = seed;
+      this.engine = new Engine(access);
+    }
+
+    @Override
+    public List<? extends Reconciler> components() {
+      return engine.components();
+    }
+
+    @Override
+    public void bootstrap(Transaction tx, Ids ids) {
+      engine.bootstrap(tx, ids);
+    }
+
+    @Override
+    public Log log(String machine, Log log) {
+      logs.put(machine, (SimulatedLog) log);
+      return new DisturbedLog(log) {
+        @Override
+        protected void entry(Replica replica, LogEntry entry) {
+          replica.committed(entry);
+        }
+
+        @Override
+        public CompletionStage<Void> propose(LogEntry entry) {
+          proposalListeners.getOrDefault(machine, unused -> {}).accept(entry);
+          return super.propose(entry);
+        }
+      };
+    }
+
+    /**
+     * Runs the failover and returns the violations of linearizability.
+     *
+     * @param appliesUncommitted whether the follower applies the entries that only the minority
+     *     stores. This turns the supervision off, which would report the diverged replicas before
+     *     the history is checked
+     */
+    List<String> run(boolean appliesUncommitted) {
+      SimulationOptions options =
+          SimulationOptions.of(this)
+              .managers(MANAGERS.size())
+              .workers(0)
+              .supervised(!appliesUncommitted)
+              .seed(seed)
+              .build();
+      try (SimulatedCluster cluster = SimulatedCluster.create(options)) {
+        cluster.open();
+        Workload workload = new Workload(List.of(Kind.RECORD), cluster.chance().fork());
+        List<RegisterClient> connections = new ArrayList<>();
+        for (String name : MANAGERS) {
+          SimulatedMachine machine = cluster.machine(name);
+          RegisterClient connection =
+              engine.connect(
+                  cluster.time(), machine.manager, machine.forwarder, machine.reads, name);
+          connections.add(connection);
+          new Client(cluster, workload, connection, name + "/reader", false).scheduleCall();
+          new Client(cluster, workload, connection, name + "/writer", true).scheduleCall();
+        }
+        cluster.pass(Duration.ofSeconds(1));
+        replaceLeader(cluster, appliesUncommitted);
+        List<String> violations = workload.violations();
+        connections.forEach(RegisterClient::close);
+        return violations;
+      }
+    }
+
+    private void replaceLeader(SimulatedCluster cluster, boolean appliesUncommitted) {
+      String leader = cluster.leaderName();
+      List<String> majority = new ArrayList<>(MANAGERS);
+      majority.remove(leader);
+      String follower = majority.remove(0);
+      if (appliesUncommitted) {
+        SimulatedLog log = logs.get(follower);
+        proposalListeners.put(
+            leader, entry -> log.loop.execute(() -> log.replica().committed(entry)));
+      }
+
+      // The majority still answers heartbeats, so reads succeed, but it stores no new entry.
+      List<InjectedFault> disks = majority.stream().map(InjectedFault::hangingDisk).toList();
+      disks.forEach(disk -> disk.begin(cluster));
+      cluster.pass(Duration.ofMillis(900));
+
+      // The majority elects a leader that lacks those entries. The old leader notices this late.
+      cluster.network().partition(List.of(leader, follower), majority);
+      disks.forEach(disk -> disk.end(cluster));
+      cluster.pass(Duration.ofSeconds(4));
+      assertThat(cluster.leaderName()).isIn(majority);
+    }
+  }
+
+  /** A client that makes one call at a time, with a random pause before each call. */
+  private record Client(
+      SimulatedCluster cluster,
+      Workload workload,
+      RegisterClient connection,
+      String name,
+      boolean mayWrite) {
+    void scheduleCall() {
+      Duration longestPause = Duration.ofMillis(mayWrite ? 1_000 : 200);
+      cluster.users().schedule(cluster.chance().between(Duration.ZERO, longestPause), this::call);
+    }
+
+    private void call() {
+      Workload.Invocation call = workload.begin(name, mayWrite);
+      connection
+          .perform(call.operation())
+          .whenComplete(
+              (result, failure) -> {
+                if (failure == null) {
+                  workload.end(call, result);
+                  scheduleCall();
+                } else {
+                  cluster.supervision().breach("no call fails unexpectedly", name + ": " + failure);
+                }
+              });
+    }
+  }
+
   abstract static class Defective implements StateAccess {
     final ReplicaBackend sound;
 
@@ -89,6 +261,23 @@ class WriteDefectsTest {
     @Override
     public CompletionStage<?> caughtUp() {
       return sound.caughtUp();
+    }
+  }
+
+  /** A manager that skips the read barrier for as long as it believes that it is the leader. */
+  private static final class ReadsWithoutConfirmation extends Defective {
+    ReadsWithoutConfirmation(ReplicaBackend sound) {
+      super(sound);
+    }
+
+    @Override
+    public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+      return sound.submit(context, request);
+    }
+
+    @Override
+    public CompletionStage<?> caughtUp() {
+      return isLeading() ? CompletableFuture.completedFuture(null) : sound.caughtUp();
     }
   }
 
