@@ -126,7 +126,7 @@ final class PacedLogAppender extends GrpcLogAppender {
       throws RaftLogIOException {
     boolean unanswered = hasPendingDataRequests();
     boolean full = unanswered && (heartbeat || lastRequestWasLarge);
-    if (full && getHeartbeatWaitTimeMs() > 0) {
+    if (full && getHeartbeatWaitTimeMs() > 0 && !confirmations.needsRequest()) {
       return null;
     }
     long committed = announceable();

@@ -53,8 +53,11 @@ public final class QuorumCheck {
   /** How long a read waits for the members that it has asked first, before it asks the rest. */
   private static final Duration DELAY_BEFORE_ASKING_ALL = Duration.ofMillis(2);
 
-  /** How long a leader waits for the replies to its appenders, before it sends pre-votes. */
-  private static final Duration DELAY_BEFORE_PRE_VOTES = Duration.ofMillis(50);
+  /**
+   * How long a leader waits for the replies to its appenders, before it sends pre-votes. A longer
+   * delay would keep its reads with a distant follower.
+   */
+  private static final Duration DELAY_BEFORE_PRE_VOTES = Duration.ofMillis(10);
 
   private final Division division;
   private final Appenders appenders;
