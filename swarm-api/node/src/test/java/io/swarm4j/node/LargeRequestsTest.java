@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(240)
 class LargeRequestsTest {
-  /** Heartbeats wait behind large entries, for a time that depends on the machine's load. */
+  /**
+   * This test shares its CPUs with others. {@code LargeWritesTest} covers the default failover
+   * time.
+   */
   private static final Duration FAILOVER = Duration.ofSeconds(48);
 
   private static Map<String, String> labels(int mebibytes) {

@@ -203,8 +203,8 @@ public final class AuthInterceptor implements ServerInterceptor {
   }
 
   /**
-   * Repeats for each message of a {@link WriteStream} what is checked for each unary write. Only
-   * the costly check of the certificate is limited to once per second.
+   * Checks this manager's health and the caller's group, membership and role for each message of a
+   * {@link WriteStream}. The costly check of the certificate is repeated only once per second.
    */
   private final class WriteStreamCheck implements Supplier<@Nullable Status> {
     private final ServerCall<?, ?> call;

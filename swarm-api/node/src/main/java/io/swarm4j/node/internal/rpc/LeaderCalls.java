@@ -87,7 +87,9 @@ public final class LeaderCalls implements AutoCloseable {
 
   /** Calls {@link NodeProtocol#WRITE} on the leader, through a {@link WriteStream} if possible. */
   public CompletionStage<WriteOutcome> write(WriteRequest request, Duration limit) {
-    return call(manager -> streamTo(manager).send(request, ONE_TRY), limit);
+    // A unary call that begins just before the limit may also take one more try's time.
+    MonotonicTime deadline = MonotonicTime.now(loop).plus(limit.plus(ONE_TRY));
+    return call(manager -> streamTo(manager).send(request, deadline), limit);
   }
 
   private WriteStream streamTo(HostPort manager) {
@@ -96,7 +98,8 @@ public final class LeaderCalls implements AutoCloseable {
       streams.keySet().retainAll(managers.candidates());
     }
     return streams.computeIfAbsent(
-        manager, address -> new WriteStream(client.forWrites(address), address.toString(), loop));
+        manager,
+        address -> new WriteStream(client.forWrites(address), address.toString(), loop, ONE_TRY));
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.

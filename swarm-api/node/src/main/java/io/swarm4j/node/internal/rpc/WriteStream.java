@@ -66,32 +66,38 @@ final class WriteStream {
   private record Pending(
       WriteRequest request, MonotonicTime deadline, CompletableFuture<WriteOutcome> outcome) {}
 
-  private record Sent(Pending write, int bytes) {}
+  private record Sent(Pending write, int bytes, MonotonicTime due) {}
 
   private final Connection connection;
   private final String peer;
   private final Loop loop;
+  private final Duration answerTime;
   private @Nullable Stream current;
 
-  WriteStream(Connection connection, String peer, Loop loop) {
+  /**
+   * Creates the sender for a manager that must answer each sent write within {@code answerTime}.
+   */
+  WriteStream(Connection connection, String peer, Loop loop, Duration answerTime) {
     this.connection = connection;
     this.peer = peer;
     this.loop = loop;
+    this.answerTime = answerTime;
   }
 
   /**
    * Sends a write to the manager. A write whose future is cancelled while it waits is not sent.
    *
+   * @param deadline the time after which a write that waits behind others is no longer sent
    * @return a future with the manager's response, which fails with a {@link Refusal}
    */
-  CompletableFuture<WriteOutcome> send(WriteRequest request, Duration limit) {
+  CompletableFuture<WriteOutcome> send(WriteRequest request, MonotonicTime deadline) {
     Stream stream = current;
     if (stream != null && stream.open) {
-      Pending write = new Pending(request, now().plus(limit), new CompletableFuture<>());
+      Pending write = new Pending(request, deadline, new CompletableFuture<>());
       stream.add(write);
       return write.outcome;
     }
-    CompletableFuture<WriteOutcome> outcome = connection.call(request, limit);
+    CompletableFuture<WriteOutcome> outcome = connection.call(request, answerTime);
     Callbacks.thenAccept(outcome, answered -> loop.execute(this::open));
     return outcome;
   }
@@ -107,16 +113,23 @@ final class WriteStream {
     }
   }
 
+  /** Fails a write whose deadline has passed, and returns whether the write must not be sent. */
+  private boolean dropIfUnwanted(Pending write) {
+    if (now().isAfter(write.deadline)) {
+      timeOut(write);
+    }
+    return write.outcome.isDone();
+  }
+
+  private void timeOut(Pending write) {
+    write.outcome.completeExceptionally(new Refusal(Status.DEADLINE_EXCEEDED, null, peer));
+  }
+
   private void sendAlone(Pending write) {
-    if (write.outcome.isDone()) {
+    if (dropIfUnwanted(write)) {
       return;
     }
-    if (!now().isBefore(write.deadline)) {
-      write.outcome.completeExceptionally(new Refusal(Status.DEADLINE_EXCEEDED, null, peer));
-      return;
-    }
-    CompletableFuture<WriteOutcome> call =
-        connection.call(write.request, now().until(write.deadline));
+    CompletableFuture<WriteOutcome> call = connection.call(write.request, answerTime);
     Callbacks.whenComplete(write.outcome, (outcome, failure) -> call.cancel(false));
     Callbacks.whenComplete(
         call,
@@ -174,7 +187,7 @@ final class WriteStream {
     }
 
     private void addTo(List<BatchedWrite> batch, Pending write) {
-      if (write.outcome.isDone()) {
+      if (dropIfUnwanted(write)) {
         return;
       }
       byte[] bytes = ENCODING.encode(write.request);
@@ -183,7 +196,7 @@ final class WriteStream {
         return;
       }
       batch.add(new BatchedWrite(nextId, new Payload(bytes)));
-      unanswered.put(nextId++, new Sent(write, bytes.length));
+      unanswered.put(nextId++, new Sent(write, bytes.length, now().plus(answerTime)));
       unansweredBytes += bytes.length;
     }
 
@@ -223,8 +236,10 @@ final class WriteStream {
     /** Ends the stream if a write is overdue, or if the stream has been unused for too long. */
     void check() {
       MonotonicTime now = now();
-      if (unanswered.values().stream().anyMatch(sent -> !now.isBefore(sent.write.deadline))) {
+      if (unanswered.values().stream().anyMatch(sent -> !now.isBefore(sent.due))) {
         connection.replace();
+        unanswered.values().forEach(sent -> timeOut(sent.write));
+        queued.forEach(WriteStream.this::timeOut);
         end();
       }
       if (unanswered.isEmpty() && !now.isBefore(lastUse.plus(IDLE_TIME))) {

@@ -14,6 +14,7 @@ import io.swarm4j.store.Authored;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,7 +44,8 @@ class WriteStreamTest {
           request -> streamed.computeIfAbsent(request.number(), any -> new CompletableFuture<>()),
           () -> GrpcErrors.redirectTo(NEXT_LEADER),
           () -> loop);
-  private final WriteStream stream = new WriteStream(new FakeConnection(), "127.0.0.1:1", loop);
+  private final WriteStream stream =
+      new WriteStream(new FakeConnection(), "127.0.0.1:1", loop, LIMIT);
   private boolean oldLeader;
   private boolean replaced;
 
@@ -109,6 +111,24 @@ class WriteStreamTest {
     sendAll(40, WriteStream.MAX_UNANSWERED_BYTES / 16);
 
     assertThat(streamed).hasSize(16);
+  }
+
+  @Test
+  void backlogKeepsTheConnectionToALeaderThatAnswersSteadily() {
+    open();
+    List<CompletableFuture<WriteOutcome>> writes =
+        sendAll(49, WriteStream.MAX_UNANSWERED_BYTES / 16);
+
+    for (int round = 0; round < 3; round++) {
+      time.advance(LIMIT.minusSeconds(1));
+      List.copyOf(streamed.keySet()).forEach(this::commit);
+    }
+
+    assertThat(writes.get(47)).isCompletedWithValue(outcome(47));
+    assertThat(writes.get(48)).as("past its deadline").isCompletedExceptionally();
+    assertThat(streamed).hasSize(48);
+    assertThat(unary).isEmpty();
+    assertThat(replaced).isFalse();
   }
 
   @Test
@@ -181,7 +201,9 @@ class WriteStreamTest {
   private CompletableFuture<WriteOutcome> send(long number, int bytes) {
     List<Authored> padding = List.of(new Authored("x".repeat(bytes), List.of()));
     LogEntry entry = new LogEntry(0, 1, time.now(), List.of(), List.of(), List.of(), padding);
-    return stream.send(new WriteRequest(0, entry, List.of(), number, null, null), LIMIT);
+    return stream.send(
+        new WriteRequest(0, entry, List.of(), number, null, null),
+        MonotonicTime.now(loop).plus(LIMIT.multipliedBy(2)));
   }
 
   private void commit(long number) {
