@@ -40,7 +40,7 @@ class LabelsPageTest {
           "swarm4j.report",
           "swarm4j.timeline",
           // Parameters for Ratis
-          "swarm4j.commits",
+          "swarm4j.appenders",
           "swarm4j.network",
           "swarm4j.threads",
           // The server's jar, and a filter of the scheduler
