@@ -103,6 +103,16 @@ class OutagesTest {
   }
 
   @Test
+  void anOutageReturnsOnlyWhenTheManagersKnowOfItEvenIfItsTasksExitAtOnce() {
+    for (int round = 0; round < 30; round++) {
+      try (var down = faults.outage("db")) {
+        assertThat(swarm.services().health("db").ready()).as("round " + round).isZero();
+      }
+      swarm.services().awaitConverged("db", LIMIT);
+    }
+  }
+
+  @Test
   void thePortStaysOpenUntilAllSlotsAreDown() throws IOException {
     Faults.Active first = faults.outage("db.1");
     awaitHeldTasks(1);

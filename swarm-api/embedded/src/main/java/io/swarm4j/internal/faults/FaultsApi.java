@@ -369,13 +369,14 @@ final class FaultsApi implements TrackedFaults {
     String text = "outage of " + side;
     started(side, text).forEach(task -> requireLastingFiles(text, task));
     Outages.Outage outage = outages.begin(side);
+    List<LocalTask> victims = outage.victims();
     try {
-      killTasks(text, outage.victims());
+      killTasks(text, victims);
     } catch (RuntimeException refused) {
       outage.cancel();
       throw refused;
     }
-    outage.victims().forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
+    victims.forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
     return new ActiveFault(text, List.of(), Target.SERVICE, null, outage::end).begun();
   }
 
