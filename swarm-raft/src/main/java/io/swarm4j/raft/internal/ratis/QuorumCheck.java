@@ -54,8 +54,9 @@ public final class QuorumCheck {
   private static final Duration DELAY_BEFORE_ASKING_ALL = Duration.ofMillis(2);
 
   /**
-   * How long a leader waits for the replies to its appenders, before it sends pre-votes. A longer
-   * delay would keep its reads with a distant follower.
+   * How long a read at the leader waits for the followers' confirmations before it sends pre-votes
+   * to all voters. With a longer delay, the leader would keep asking a distant follower although a
+   * nearer follower is available.
    */
   private static final Duration DELAY_BEFORE_PRE_VOTES = Duration.ofMillis(10);
 
