@@ -44,10 +44,10 @@ final class WriteStream {
   /** A larger write gets its own call, so that it neither delays nor fails other writes. */
   static final int LARGEST_WRITE = 256 << 10;
 
-  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
-
-  /** The time after which an unused stream is closed, and a refused stream is tried again. */
-  static final Duration IDLE_TIME = Duration.ofSeconds(5);
+  /**
+   * The time after which an unused stream is closed. The next burst then begins with unary calls.
+   */
+  static final Duration IDLE_TIME = Duration.ofMinutes(1);
 
   private static final RecordMarshaller<WriteRequest> ENCODING =
       new RecordMarshaller<>(WriteRequest.class);
@@ -107,7 +107,7 @@ final class WriteStream {
     if (call != null) {
       Stream stream = new Stream(call);
       current = stream;
-      loop.schedule(CHECK_INTERVAL, stream::check);
+      loop.schedule(answerTime, stream::check);
       call.start(stream, new Metadata());
       call.request(Integer.MAX_VALUE);
     }
@@ -146,7 +146,7 @@ final class WriteStream {
     return MonotonicTime.now(loop);
   }
 
-  /** One gRPC stream. It stays the current stream until it has been unused for the idle time. */
+  /** One gRPC stream. After it has ended, no other stream is opened until its next check. */
   private final class Stream extends ClientCall.Listener<WriteReplies> {
     private final ClientCall<WriteBatch, WriteReplies> call;
     private final ArrayDeque<Pending> queued = new ArrayDeque<>();
@@ -236,17 +236,19 @@ final class WriteStream {
     /** Ends the stream if a write is overdue, or if the stream has been unused for too long. */
     void check() {
       MonotonicTime now = now();
-      if (unanswered.values().stream().anyMatch(sent -> !now.isBefore(sent.due))) {
+      MonotonicTime firstDue =
+          unanswered.values().stream().findFirst().map(Sent::due).orElse(now.plus(answerTime));
+      if (!now.isBefore(firstDue)) {
         connection.replace();
         unanswered.values().forEach(sent -> timeOut(sent.write));
         queued.forEach(WriteStream.this::timeOut);
         end();
       }
-      if (unanswered.isEmpty() && !now.isBefore(lastUse.plus(IDLE_TIME))) {
+      if (ended || (unanswered.isEmpty() && !now.isBefore(lastUse.plus(IDLE_TIME)))) {
         current = null;
         end();
       } else {
-        loop.schedule(CHECK_INTERVAL, this::check);
+        loop.schedule(now.until(firstDue), this::check);
       }
     }
 
