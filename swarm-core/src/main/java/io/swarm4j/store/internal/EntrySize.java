@@ -104,14 +104,16 @@ public final class EntrySize {
   /**
    * Checks that all changes of a request together fit in one log entry.
    *
+   * @return the size of the changes in bytes
    * @throws io.swarm4j.model.InvalidSpecException if the changes are too large
    */
-  public static void check(List<Change> changes) {
+  public static long check(List<Change> changes) {
     long bytes = 0;
     for (Change change : changes) {
       bytes += of(change.after());
       check(bytes, change);
     }
+    return bytes;
   }
 
   private static boolean isSmallChange(Change change) {

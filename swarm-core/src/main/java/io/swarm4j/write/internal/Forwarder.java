@@ -74,6 +74,7 @@ public final class Forwarder implements AutoCloseable {
   private final Supplier<CompletionStage<Void>> barrier;
   private final ReplicaFreshness freshness;
   private final RevisionWaits revisions;
+  private final RequestWindow window = new RequestWindow();
   private final Chance chance; // Confined to the manager's loop.
   private final Set<Attempt<?>> open = new LinkedHashSet<>(); // Confined to the manager's loop.
   private final OpenOperations<CompletableFuture<?>> results = new OpenOperations<>();
@@ -157,6 +158,7 @@ public final class Forwarder implements AutoCloseable {
   private final class Attempt<T> {
     private final RequestContext context;
     private final Function<Transaction, T> request;
+    private final RequestWindow.Place place;
     private final CompletableFuture<T> result = new CompletableFuture<>();
 
     /**
@@ -186,6 +188,7 @@ public final class Forwarder implements AutoCloseable {
     Attempt(RequestContext context, Function<Transaction, T> request) {
       this.context = context;
       this.request = request;
+      this.place = window.newPlace(context.deadline());
     }
 
     /**
@@ -213,6 +216,7 @@ public final class Forwarder implements AutoCloseable {
                 open.remove(this);
                 call.cancel(false);
                 sent.forEach(each -> applied.forget(each.write().number()));
+                place.leave();
               });
     }
 
@@ -326,7 +330,18 @@ public final class Forwarder implements AutoCloseable {
               });
     }
 
+    private void runAfterWaiting() {
+      if (context.isExpired()) {
+        fail(overloaded());
+      } else {
+        run();
+      }
+    }
+
     private void runAsFollower() {
+      if (!place.enter(ifCurrent(this::runAfterWaiting))) {
+        return;
+      }
       View view = manager.store().view();
       StoreTransaction tx = new StoreTransaction(view, clock.instant(), Integer.MAX_VALUE);
       ReadSet reads = new ReadSet();
@@ -336,7 +351,7 @@ public final class Forwarder implements AutoCloseable {
         value = reads.record(tx, () -> runOnce(tx));
         changes = tx.netChanges();
         // Rejects a log entry that is too large for the leader to receive.
-        EntrySize.check(changes);
+        place.resize(EntrySize.check(changes));
       } catch (RuntimeException | Error refused) {
         confirmRead(() -> fail(refused), this::run);
         return;
@@ -511,6 +526,13 @@ public final class Forwarder implements AutoCloseable {
             + " attempts"
             + (last == null ? "" : "; " + last.ofLastAttempt())
             + "; try again, or send the request to the leader");
+  }
+
+  private static UnavailableException overloaded() {
+    return new UnavailableException(
+        "the leader has not answered this manager's earlier requests within "
+            + RequestContext.TIMEOUT.toSeconds()
+            + " s; check that a majority of the managers is reachable, or make fewer calls at once");
   }
 
   private static UnavailableException lagging() {

@@ -89,7 +89,17 @@ public record RequestContext(
    * an interrupt, a timeout or a cancellation.
    */
   void failWhenAbandoned(CompletableFuture<?> step) {
-    var unused = abandoned.thenRun(() -> step.completeExceptionally(abandonment()));
+    // Unlike thenRun, anyOf unregisters itself when the step ends. The context would otherwise
+    // retain
+    // the step's outcome, which can refer to a copy of the state, until the whole call ends.
+    var unused =
+        CompletableFuture.anyOf(abandoned, step)
+            .thenRun(
+                () -> {
+                  if (!step.isDone()) {
+                    step.completeExceptionally(abandonment());
+                  }
+                });
   }
 
   private static UnavailableException abandonment() {

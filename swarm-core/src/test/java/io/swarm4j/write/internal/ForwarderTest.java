@@ -13,6 +13,9 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Commit;
@@ -40,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests a follower that forwards requests to a leader whose responses do not arrive. */
 class ForwarderTest {
   private static final long SEED = 5;
+  private static final int BURST = 4 * RequestWindow.MAX_REQUESTS;
   private static final Duration LONG = Duration.ofMinutes(2);
 
   private final VirtualTime time = new VirtualTime(7);
@@ -106,7 +110,6 @@ class ForwarderTest {
     assertThat(written).isCompletedWithValueMatching(node -> node.id().equals(new NodeId(1, 2)));
   }
 
-  /** A simulation replays exactly only if the callers continue in a fixed order. */
   @Test
   void refusalsAreCountedByCheckAndTheLastOneIsQuotedInTheError() {
     WriteRefusal refusal = new WriteRefusal(WriteCheck.SPEC_CHANGED.label(), "service web");
@@ -133,6 +136,7 @@ class ForwarderTest {
     assertThat(refused.refusals()).isEqualTo(Map.of("spec-changed", (long) sent.size()));
   }
 
+  /** A simulation replays exactly only if the callers continue in a fixed order. */
   @Test
   void closingFailsTheWaitingRequestsInTheOrderOfTheirSubmission() {
     List<Integer> failed = new ArrayList<>();
@@ -307,6 +311,115 @@ class ForwarderTest {
         .failsWithin(Duration.ZERO)
         .withThrowableThat()
         .withCauseInstanceOf(ConflictException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 512", "60000, 140"})
+  void aBurstRunsOnlyAsFastAsTheLeaderCommitsAndKeepsItsOrder(int bytes, int inProgress) {
+    List<CompletableFuture<StoredRecord>> burst = burst(forwarder, bytes);
+    assertThat(runs).hasValue(inProgress);
+
+    View view = manager.store().view();
+    for (int i = 0; i < BURST; i++) {
+      assertThat(sent).hasSize(Math.min(BURST, inProgress + i));
+      List<Long> numbers = List.of(sent.get(i).number());
+      carriedOut.committed(new Commit(i + 1, time.now(), numbers, List.of(), view, view));
+      time.settle();
+      assertThat(burst.get(i)).isCompleted();
+    }
+  }
+
+  @Test
+  void theWholeBurstFailsInTimeIfTheLeaderNeverAnswers() {
+    List<CompletableFuture<StoredRecord>> burst = burst(forwarder, 1);
+
+    time.advance(RequestContext.TIMEOUT.plusSeconds(2));
+
+    assertThat(burst).allMatch(CompletableFuture::isCompletedExceptionally);
+    assertThat(burst.get(BURST - 1))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(UnavailableException.class)
+        .withMessageContaining("make fewer calls at once");
+    sent.clear();
+    burst(forwarder, 1);
+    assertThat(sent).hasSize(RequestWindow.MAX_REQUESTS);
+  }
+
+  @Test
+  void aRequestThatIsAbandonedWhileItWaitsNeverRuns() {
+    List<CompletableFuture<StoredRecord>> burst = burst(forwarder, 1);
+    RequestContext context = RequestContext.capture(time);
+    var unused = forwarder.submit(context, tx -> runs.incrementAndGet());
+    time.settle();
+
+    context.abandon();
+    burst.forEach(each -> each.cancel(false));
+    time.settle();
+
+    assertThat(runs).hasValue(RequestWindow.MAX_REQUESTS);
+  }
+
+  @Test
+  void theNextRequestOfAnOlderCallGoesAheadOfTheWaitingOnes() {
+    RequestContext older = RequestContext.capture(time);
+    time.advance(Duration.ofSeconds(1));
+    List<CompletableFuture<StoredRecord>> burst = burst(forwarder, 1);
+    CompletionStage<String> answer = forwarder.submit(older, tx -> "done");
+    time.settle();
+    assertThat(answer).isNotDone();
+
+    burst.get(0).cancel(false);
+    time.settle();
+
+    assertThat(answer).isCompletedWithValue("done");
+  }
+
+  @Test
+  void aCallDoesNotRetainItsFinishedRequests() {
+    RequestContext context = RequestContext.capture(time);
+    CompletionStage<String> answer = forwarder.submit(context, tx -> "done");
+    time.settle();
+
+    assertThat(answer).isCompleted();
+    assertThat(context.abandoned().getNumberOfDependents()).isZero();
+  }
+
+  @Test
+  void aManagerThatBecomesLeaderRunsEachWaitingRequestOnce() {
+    List<MemoryLog> logs = MemoryLog.group(2);
+    Manager lost = follower("lost", logs.get(0));
+    Manager heir = follower("heir", logs.get(1));
+    Forwarder way = forwarder(heir);
+    heir.store().onLeadership(new OnGain(way::onLeadershipGained));
+    lost.open();
+    heir.open();
+    time.settle();
+    List<CompletableFuture<StoredRecord>> burst = burst(way, 1);
+
+    lost.store().close();
+    time.advance(LONG);
+
+    assertThat(burst).allSatisfy(each -> assertThat(each).isCompleted());
+    assertThat(runs).hasValue(RequestWindow.MAX_REQUESTS + BURST);
+  }
+
+  private List<CompletableFuture<StoredRecord>> burst(Forwarder way, int bytes) {
+    Payload value = new Payload(new byte[bytes]);
+    List<CompletableFuture<StoredRecord>> results = new ArrayList<>();
+    for (int i = 0; i < BURST; i++) {
+      StoredRecord order = StoredRecord.of(Scope.DEFAULT, "orders", "o" + i, value);
+      results.add(
+          way.submit(
+                  RequestContext.capture(time),
+                  tx -> {
+                    runs.incrementAndGet();
+                    return tx.put(order);
+                  })
+              .toCompletableFuture());
+    }
+    time.settle();
+    return results;
   }
 
   private Manager follower(String name, Log log) {

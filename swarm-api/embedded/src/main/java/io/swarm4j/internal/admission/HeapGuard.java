@@ -115,7 +115,8 @@ final class HeapGuard {
   static ConflictException full() {
     return new ConflictException(
         "the manager's memory is nearly full, so it stores nothing more; remove services, configs,"
-            + " secrets or records, or have the operator give the managers a larger heap");
+            + " secrets or records, or have the operator give the managers a larger heap. Pending"
+            + " asynchronous calls also use memory, so make fewer of them at once");
   }
 
   /** Lazily looks up the heap's memory pools for long-lived objects. */

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,8 @@ final class Fingerprint {
   private static final RecordCodec CODEC = RecordCodec.create();
   private static final int BYTES = 16;
 
-  private final MessageDigest digest = Sha256.newDigest();
+  // Released when the hash is finished, because thousands of transactions may await their commit.
+  private @Nullable MessageDigest digest = Sha256.newDigest();
   private @Nullable Payload sealed;
 
   void add(String text) {
@@ -36,7 +38,7 @@ final class Fingerprint {
   }
 
   void add(byte[] part) {
-    if (sealed == null) {
+    if (digest != null) {
       digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).array());
       digest.update(part);
     }
@@ -49,7 +51,8 @@ final class Fingerprint {
   Payload seal(String last) {
     if (sealed == null) {
       add(last);
-      sealed = new Payload(Arrays.copyOf(digest.digest(), BYTES));
+      sealed = new Payload(Arrays.copyOf(Objects.requireNonNull(digest).digest(), BYTES));
+      digest = null;
     }
     return sealed;
   }
