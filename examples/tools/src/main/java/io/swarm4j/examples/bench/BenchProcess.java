@@ -1,17 +1,27 @@
 package io.swarm4j.examples.bench;
 
 import io.swarm4j.examples.harness.ChildJvm;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * The process of a node in a benchmark. It keeps its state in a subdirectory of the given folder.
  */
 final class BenchProcess extends ChildJvm {
+  /**
+   * The system property with a class path that replaces Swarm4J's own jars in each process, such as
+   * the {@code program.jar} of a release. The libraries remain those of this JVM.
+   */
+  private static final String CLASS_PATH = "bench.classpath";
+
   private static final long TIMEOUT_SECONDS = 90;
 
   /** Starts a {@link BenchNode} with the given options for its JVM. */
@@ -24,8 +34,32 @@ final class BenchProcess extends ChildJvm {
   }
 
   BenchProcess(List<String> launcher, Class<?> main, Path folder, String name, List<String> flags) {
-    super(launcher, flags, main, folder.resolve(name), name, line -> {});
+    super(
+        launcher,
+        Stream.concat(flags.stream(), classPathFlags().stream()).toList(),
+        main,
+        folder.resolve(name),
+        name,
+        line -> {});
     restart();
+  }
+
+  private static List<String> classPathFlags() {
+    String replacement = System.getProperty(CLASS_PATH, "");
+    if (replacement.isEmpty()) {
+      return List.of();
+    }
+    List<String> entries = new ArrayList<>(List.of(replacement.split(File.pathSeparator)));
+    for (String entry : entries) {
+      if (!Files.exists(Path.of(entry))) {
+        throw new IllegalArgumentException(
+            CLASS_PATH + " names " + entry + ", which does not exist; name jars or directories");
+      }
+    }
+    Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(entry -> !new File(entry).getName().startsWith("swarm-"))
+        .forEach(entries::add);
+    return List.of("-cp", String.join(File.pathSeparator, entries));
   }
 
   /** Starts the process again, without waiting for it to accept commands. */

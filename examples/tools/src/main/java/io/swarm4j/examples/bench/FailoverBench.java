@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
  * settings.
  */
 final class FailoverBench {
-  private static final int KILLS_PER_SAMPLE = 10;
+  private static final int KILLS_PER_SAMPLE = Boolean.getBoolean("bench.brief") ? 3 : 10;
   private static final int KILLS_PER_ETCD_KILL = 3;
   private static final int MANAGERS = 3;
   private static final int WRITERS = 6;

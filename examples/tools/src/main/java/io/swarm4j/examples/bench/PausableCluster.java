@@ -1,30 +1,19 @@
 package io.swarm4j.examples.bench;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Runs three processes of {@link LoadedMember} with the JVM's default flags. The processes can be
  * paused, so that their compilers and garbage collectors do not slow down the sample of a peer.
  */
 final class PausableCluster implements AutoCloseable {
-  /**
-   * The system property with a class path that replaces Swarm4J's own jars in the members, such as
-   * the {@code program.jar} of a release. The libraries remain those of this JVM.
-   */
-  private static final String CLASS_PATH = "bench.classpath";
-
   private static final int SIZE = 3;
 
-  private final List<String> flags = classPathFlags();
   private final BenchFolder folder = BenchFolder.make();
   private final List<BenchProcess> members = new CopyOnWriteArrayList<>();
 
@@ -34,34 +23,13 @@ final class PausableCluster implements AutoCloseable {
   private int leader;
   private List<String> electionsAtStart = List.of();
 
-  private static List<String> classPathFlags() {
-    String replacement = System.getProperty(CLASS_PATH, "");
-    if (replacement.isEmpty()) {
-      return List.of();
-    }
-    List<String> entries = new ArrayList<>(List.of(replacement.split(File.pathSeparator)));
-    for (String entry : entries) {
-      if (!Files.exists(Path.of(entry))) {
-        throw new IllegalArgumentException(
-            CLASS_PATH + " names " + entry + ", which does not exist; name jars or directories");
-      }
-    }
-    Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-        .filter(entry -> !new File(entry).getName().startsWith("swarm-"))
-        .forEach(entries::add);
-    return List.of("-cp", String.join(File.pathSeparator, entries));
-  }
-
   /** Starts the members, and waits until all of them are ready. */
   void start() {
     Runtime.getRuntime().addShutdownHook(shutdownHook);
     for (List<String> addresses : SmallCluster.addresses(SIZE)) {
       members.add(
           new BenchProcess(
-              LoadedMember.class,
-              folder.path(),
-              "m" + (members.size() + 1),
-              Stream.concat(flags.stream(), addresses.stream()).toList()));
+              LoadedMember.class, folder.path(), "m" + (members.size() + 1), addresses));
     }
     SmallCluster.await(
         members,
