@@ -6,8 +6,11 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.internal.FenceLabels;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -67,7 +70,7 @@ public final class MountedShares {
       return;
     }
     // The final dot follows a folder that is a symbolic link.
-    Path path = Path.of("/proc/" + pid + "/root", folder);
+    Path path = utf8Path("/proc/" + pid + "/root/" + folder);
     try (Stream<Path> files =
         Files.find(
             Files.isDirectory(path) ? path.resolve(".") : path,
@@ -81,6 +84,13 @@ public final class MountedShares {
     }
   }
 
+  /** Encodes an absolute path in UTF-8, as an engine does, whatever the locale of this JVM. */
+  private static Path utf8Path(String path) {
+    String escaped =
+        HexFormat.of().withPrefix("%").formatHex(path.getBytes(StandardCharsets.UTF_8));
+    return Path.of(URI.create("file://" + escaped.replaceAll("(%2f)+", "/")));
+  }
+
   /** Returns the failure of a task whose storage is in the given condition, such as "is empty". */
   public static TaskFailure missing(Mount mount, String condition) {
     String text =
@@ -92,13 +102,22 @@ public final class MountedShares {
     return new TaskFailure(new Reason.StartFailed(text), text);
   }
 
+  /** Decodes a mount point, which has one character for each byte, and the kernel's escapes. */
+  private static String decoded(String point) {
+    return new String(point.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)
+        .replace("\\040", " ")
+        .replace("\\011", "\t")
+        .replace("\\012", "\n")
+        .replace("\\134", "\\");
+  }
+
   /** Returns the type of the file system that contains the folder. */
   static String typeOf(String folder, String mountInfo) {
     String type = "";
     int longest = 0;
     for (String line : mountInfo.lines().toList()) {
       List<String> fields = List.of(line.split(" ", -1));
-      String point = FenceLabels.normalized(fields.get(4).replace("\\040", " "));
+      String point = FenceLabels.normalized(decoded(fields.get(4)));
       if (point.length() >= longest && FenceLabels.normalized(folder).startsWith(point)) {
         longest = point.length();
         type = fields.get(fields.indexOf("-") + 1);
