@@ -302,9 +302,17 @@ public final class LeaseGuard {
     }
 
     private void check() {
+      long now;
+      try {
+        now = GuardProcess.now();
+      } catch (IOException failure) {
+        // The shell still enforces the deadline, and a renewal that fails logs a warning.
+        LOG.debug("the guard of task={} cannot be checked", name, failure);
+        return;
+      }
       try {
         GuardProcess present = process;
-        if (GuardProcess.now() >= deadline) {
+        if (now >= deadline) {
           boolean hasStarted = mainPid > 0;
           if (!kill() && hasStarted && !isOver()) {
             LOG.warn("task={} was killed by its guard, because its lease has ended", name);
@@ -328,7 +336,13 @@ public final class LeaseGuard {
       ProcessHandle known = main;
       boolean lives = known != null && MarkedProcesses.isAlive(known);
       if (known != null && lives && task.hasRelatives()) {
-        List<ProcessHandle> descendants = known.descendants().toList();
+        List<ProcessHandle> descendants;
+        try {
+          descendants = known.descendants().toList();
+        } catch (RuntimeException noDescriptor) {
+          LOG.debug("the processes of task={} cannot be listed", name, noDescriptor);
+          return true;
+        }
         known.destroyForcibly();
         descendants.forEach(ProcessHandle::destroyForcibly);
       }

@@ -1,9 +1,14 @@
 package io.swarm4j.agent.internal;
 
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -44,10 +49,18 @@ public record MarkedProcesses(String file, String mark, String variable, String 
    * task.
    */
   public boolean includes(long pid) {
-    return read(pid, file)
+    try {
+      return hasMark(pid);
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
+  private boolean hasMark(long pid) throws IOException {
+    return readOrThrow(pid, file)
             .lines()
             .anyMatch(line -> line.contains(mark) && !line.contains("conmon-" + mark))
-        || (hasRelatives() && read(pid, "environ").contains(variable));
+        || (hasRelatives() && readOrThrow(pid, "environ").contains(variable));
   }
 
   /** Checks whether a process can belong to the task without having a mark. */
@@ -55,22 +68,51 @@ public record MarkedProcesses(String file, String mark, String variable, String 
     return !variable.isEmpty();
   }
 
-  /** Checks whether the kernel shows a marked process. */
+  /** Checks whether the kernel shows a marked process. Returns true if the search fails. */
   public boolean exist() {
-    return !find().isEmpty();
+    try {
+      return !find().isEmpty();
+    } catch (IOException unknown) {
+      return true;
+    }
   }
 
-  private List<ProcessHandle> find() {
-    return ProcessHandle.allProcesses()
-        .filter(process -> includes(process.pid()) && isAlive(process))
-        .toList();
+  private List<Long> find() throws IOException {
+    // ProcessHandle.allProcesses silently omits processes while this JVM lacks file descriptors.
+    File proc = new File("/proc");
+    String[] names = proc.isDirectory() ? proc.list() : new String[0];
+    if (names == null) {
+      throw new IOException("the processes cannot be listed");
+    }
+    List<Long> found = new ArrayList<>();
+    for (String name : names) {
+      if (Character.isDigit(name.charAt(0))) {
+        long pid = Long.parseLong(name);
+        if (hasMark(pid) && hasThread(pid)) {
+          found.add(pid);
+        }
+      }
+    }
+    return found;
   }
 
-  /** Sends SIGKILL to all marked processes, and returns whether there were any. */
+  /**
+   * Sends SIGKILL to all marked processes, and returns whether there were any. Returns true if the
+   * search fails, so that the caller retries.
+   */
   public boolean kill() {
-    List<ProcessHandle> found = find();
-    found.forEach(ProcessHandle::destroyForcibly);
-    return !found.isEmpty();
+    try {
+      List<Long> found = find();
+      for (long pid : found) {
+        // The second check excludes a process that has reused the id since the search.
+        ProcessHandle.of(pid)
+            .filter(process -> includes(pid))
+            .ifPresent(ProcessHandle::destroyForcibly);
+      }
+      return !found.isEmpty();
+    } catch (IOException unknown) {
+      return true;
+    }
   }
 
   /** Returns the start time of a process as the kernel counts it, or "0" if the process is gone. */
@@ -80,18 +122,52 @@ public record MarkedProcesses(String file, String mark, String variable, String 
     return fields.length > 19 ? fields[19] : "0";
   }
 
-  /** Checks whether a process still has a thread, unlike one that only waits for its parent. */
+  /**
+   * Checks whether a process still has a thread, unlike one that only waits for its parent. Returns
+   * true if this JVM lacks a file descriptor for the check.
+   */
   public static boolean isAlive(ProcessHandle process) {
-    String status = read(process.pid(), "status");
-    return process.isAlive()
-        && !(status.contains("\nState:\tZ") && status.contains("\nThreads:\t1\n"));
+    try {
+      return !isZombie(readOrThrow(process.pid(), "status")) && process.isAlive();
+    } catch (IOException unknown) {
+      return true;
+    }
   }
 
-  /** Returns a file of a process, or an empty string if the process is gone or hidden. */
+  private static boolean hasThread(long pid) throws IOException {
+    String status = readOrThrow(pid, "status");
+    return !status.isEmpty() && !isZombie(status);
+  }
+
+  private static boolean isZombie(String status) {
+    return status.contains("\nState:\tZ") && status.contains("\nThreads:\t1\n");
+  }
+
+  /** Returns a file of a process, or an empty string if the file cannot be read. */
   public static String read(long pid, String name) {
     try {
+      return readOrThrow(pid, name);
+    } catch (IOException unknown) {
+      return "";
+    }
+  }
+
+  /**
+   * Returns a file of a process, or an empty string if the process is gone or hidden.
+   *
+   * @throws IOException if this JVM lacks a file descriptor
+   */
+  private static String readOrThrow(long pid, String name) throws IOException {
+    try {
       return Files.readString(Path.of("/proc/" + pid, name), StandardCharsets.ISO_8859_1);
-    } catch (IOException gone) {
+    } catch (NoSuchFileException | AccessDeniedException gone) {
+      return "";
+    } catch (IOException failure) {
+      if (String.valueOf(failure.getMessage()).contains("Too many open files")) {
+        throw failure;
+      }
+      // The message may be translated, so this checks that another file can be opened.
+      new FileInputStream("/dev/null").close();
       return "";
     }
   }
