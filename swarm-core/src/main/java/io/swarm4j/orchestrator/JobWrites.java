@@ -12,6 +12,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.Epochs;
+import io.swarm4j.volume.internal.StorageClaims;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -123,7 +124,8 @@ public final class JobWrites {
 
   /**
    * Returns the runs that the job keeps in its history. Finished runs beyond the job's history
-   * limit are left out, and their tasks are removed in {@code tx}.
+   * limit are left out, and their tasks are removed in {@code tx}. A run stays while its parameters
+   * identify storage to which its task may still write.
    */
   private static List<JobRun> kept(Transaction tx, Service service, List<JobRun> runs) {
     JobPolicy policy = service.spec().effectiveJob();
@@ -132,7 +134,9 @@ public final class JobWrites {
     List<JobRun> kept = new ArrayList<>();
     Set<Integer> forgotten = new HashSet<>();
     for (JobRun run : runs) {
-      if (run.isActive() || (endedLast == null ? kept.size() < limit : endedLast.contains(run))) {
+      if (run.isActive()
+          || (endedLast == null ? kept.size() < limit : endedLast.contains(run))
+          || StorageClaims.dependOn(tx, service, run)) {
         kept.add(run);
       } else if (run.state() != JobRun.State.SKIPPED) {
         forgotten.add(run.iteration());

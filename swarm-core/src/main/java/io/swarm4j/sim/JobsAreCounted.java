@@ -15,6 +15,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
+import io.swarm4j.volume.internal.StorageClaims;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -155,7 +156,13 @@ final class JobsAreCounted implements Invariant {
       breach.accept(active.size() + " runs of " + service.name() + " are active at once");
     }
     int keep = Math.max(policy.keepRuns(), allowed) + active.size();
-    if (status.runs().size() > Math.max(keep, oldRuns)) {
+    // An ended run stays beyond the limit while its parameters identify storage that is in use.
+    if (status.runs().size() > Math.max(keep, oldRuns)
+        && status.runs().stream()
+                .filter(
+                    run -> run.isActive() || !StorageClaims.dependOn(commit.before(), service, run))
+                .count()
+            > keep) {
       breach.accept(
           service.name() + " keeps " + status.runs().size() + " runs, but may keep only " + keep);
     }

@@ -1,18 +1,25 @@
 package io.swarm4j.volume.internal;
 
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The storage to which the tasks of one slot write, as far as their spec identifies it.
@@ -30,7 +37,27 @@ public record SharedStorage(List<String> written, List<String> exclusive) {
   private static final Pattern ADDRESS = Pattern.compile("(?:^|,)addr=([^,]+)");
 
   public static SharedStorage of(State state, Task task) {
-    return of(task.serviceId(), state.specOf(task), task.slot());
+    return of(task.serviceId(), specOf(state, task), task.slot());
+  }
+
+  /** Returns a task's spec with the parameters of its run, to which a mount can refer. */
+  static ServiceSpec specOf(State state, Task task) {
+    ServiceSpec spec = state.specOf(task);
+    if (!spec.mode().isJob() || spec.task().container().mounts().isEmpty()) {
+      return spec;
+    }
+    Service service = state.service(task.serviceId());
+    JobStatus job = service == null ? null : service.job();
+    return withParameters(spec, job == null ? null : job.run(task.iteration()));
+  }
+
+  /**
+   * Adds the parameters of a run to the variables of a spec, or their defaults if the run is null.
+   */
+  static ServiceSpec withParameters(ServiceSpec spec, @Nullable JobRun run) {
+    Map<String, String> env = new TreeMap<>(spec.task().container().env());
+    env.putAll(JobVariables.of(spec, run));
+    return spec.withTask(spec.task().withContainer(spec.task().container().withEnv(env)));
   }
 
   public static SharedStorage of(ServiceId service, ServiceSpec spec, SlotKey slot) {
@@ -85,12 +112,11 @@ public record SharedStorage(List<String> written, List<String> exclusive) {
 
   /** Returns the places of a mount, with the placeholders for the service and the slot expanded. */
   static List<String> places(ServiceId service, ServiceSpec spec, SlotKey slot, Mount mount) {
+    // A node does not expand placeholders in a subpath.
+    String subpath = "/" + Objects.toString(mount.subpath(), "");
     UnaryOperator<String> path =
         text ->
-            FenceLabels.normalized(
-                new VolumeName(
-                        service, spec, slot, text + "/" + Objects.toString(mount.subpath(), ""))
-                    .source());
+            FenceLabels.normalized(new VolumeName(service, spec, slot, text).source() + subpath);
     String source = path.apply(String.valueOf(mount.source()));
     if (mount.type() == Mount.MountType.BIND) {
       return List.of("path" + source);

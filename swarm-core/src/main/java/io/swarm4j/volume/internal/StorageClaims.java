@@ -1,6 +1,8 @@
 package io.swarm4j.volume.internal;
 
+import io.swarm4j.model.JobRun;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
@@ -68,6 +70,23 @@ public final class StorageClaims {
   public static boolean needsFence(State state, Task task) {
     return isSingleWriterOnNode(state, task)
         && state.nodes().stream().anyMatch(FenceLabels::hasCommand);
+  }
+
+  /** Checks whether a task of a run may still write to storage that the run's parameters select. */
+  public static boolean dependOn(State state, Service job, JobRun run) {
+    return !run.parameters().isEmpty()
+        && state.tasksOf(job.id()).stream()
+            .filter(
+                task ->
+                    task.iteration() == run.iteration() && isOnNode(task) && mayWrite(state, task))
+            .anyMatch(
+                task ->
+                    !SharedStorage.of(state, task)
+                        .equals(
+                            SharedStorage.of(
+                                job.id(),
+                                SharedStorage.withParameters(state.specOf(task), null),
+                                task.slot())));
   }
 
   private static boolean isOnNode(Task task) {

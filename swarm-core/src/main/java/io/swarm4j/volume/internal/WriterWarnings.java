@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Words the warnings about single writers and fenced nodes for deployments, explanations and the
- * doctor.
+ * Words the warnings about single writers, volumes and fenced nodes for deployments, explanations
+ * and the doctor.
  */
 public final class WriterWarnings {
   private WriterWarnings() {}
 
   /** Returns the warnings for a spec, which do not include the name of the service. */
   public static List<String> of(State state, ServiceSpec spec) {
+    List<String> warnings = new ArrayList<>(ofParameters(spec));
     if (!FenceLabels.isSingleWriter(spec)) {
-      return List.of();
+      return warnings;
     }
-    List<String> warnings = new ArrayList<>();
     Service service = state.serviceNamed(spec.name());
     for (String volume :
         LabelledVolumes.possiblyLocal(state, service == null ? null : service.id(), spec)) {
@@ -43,6 +43,25 @@ public final class WriterWarnings {
       warnings.add(guard);
     }
     return warnings;
+  }
+
+  /** Returns a warning for each local volume whose name refers to a parameter of the job. */
+  private static List<String> ofParameters(ServiceSpec spec) {
+    List<String> parameters = new ArrayList<>(spec.effectiveJob().required());
+    parameters.addAll(spec.effectiveJob().parameters().keySet());
+    return spec.task().container().mounts().stream()
+        .filter(mount -> mount.isLocalData() && !SharedStorage.isNetworkVolume(mount))
+        .filter(
+            mount ->
+                parameters.stream()
+                    .anyMatch(
+                        name -> String.valueOf(mount.source()).contains("env \"" + name + "\"")))
+        .map(
+            mount ->
+                "the name of the volume at "
+                    + mount.target()
+                    + " depends on a parameter, so a run can start on a node that lacks the data; constrain the job to the node that has the data, or create one job for each volume")
+        .toList();
   }
 
   /**
