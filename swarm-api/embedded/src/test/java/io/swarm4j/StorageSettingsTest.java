@@ -1,10 +1,8 @@
 package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.internal.admission.ReferenceWarnings;
-import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.Mount;
@@ -80,13 +78,15 @@ class StorageSettingsTest {
   }
 
   @Test
-  void aPlaceholderInASubpathDoesNotGiveEachReplicaItsOwnStorage() {
+  void aSingleWriterIsWarnedThatAPlaceholderInASubpathDoesNotSeparateItsReplicas() {
     Mount mount = Mount.volume("data", "/data").withSubpath("{{.Task.Slot}}");
-    assertThatThrownBy(() -> swarm.services().create(writer(mount).withReplicas(2)))
-        .isInstanceOf(InvalidSpecException.class)
-        .hasMessageContaining("in the mount's source");
-    swarm.services().create(writer(mount));
-    assertSettlesWithoutExceeding(1);
+    swarm.services().create(writer(mount).withReplicas(2));
+    assertThat(swarm.services().explain("db").toString()).contains("nodes do not expand");
+    assertThat(ReferenceWarnings.ofSettings(swarm.view(), writer(mount)).toString())
+        .contains("nodes do not expand");
+    assertThat(
+            ReferenceWarnings.ofSettings(swarm.view(), writer(mount.withSubpath("one"))).toString())
+        .doesNotContain("nodes do not expand");
   }
 
   @Test

@@ -41,7 +41,7 @@ public record SharedStorage(List<String> written, List<String> exclusive) {
   }
 
   /** Returns a task's spec with the parameters of its run, to which a mount can refer. */
-  static ServiceSpec specOf(State state, Task task) {
+  private static ServiceSpec specOf(State state, Task task) {
     ServiceSpec spec = state.specOf(task);
     if (!spec.mode().isJob() || spec.task().container().mounts().isEmpty()) {
       return spec;
@@ -112,11 +112,12 @@ public record SharedStorage(List<String> written, List<String> exclusive) {
 
   /** Returns the places of a mount, with the placeholders for the service and the slot expanded. */
   static List<String> places(ServiceId service, ServiceSpec spec, SlotKey slot, Mount mount) {
-    // A node does not expand placeholders in a subpath.
-    String subpath = "/" + Objects.toString(mount.subpath(), "");
     UnaryOperator<String> path =
         text ->
-            FenceLabels.normalized(new VolumeName(service, spec, slot, text).source() + subpath);
+            FenceLabels.normalized(
+                new VolumeName(
+                        service, spec, slot, text + "/" + Objects.toString(mount.subpath(), ""))
+                    .source());
     String source = path.apply(String.valueOf(mount.source()));
     if (mount.type() == Mount.MountType.BIND) {
       return List.of("path" + source);

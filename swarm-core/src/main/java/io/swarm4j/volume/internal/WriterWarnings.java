@@ -1,5 +1,6 @@
 package io.swarm4j.volume.internal;
 
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.Service;
@@ -37,6 +38,14 @@ public final class WriterWarnings {
               + (TaskGrants.areStored(state)
                   ? ""
                   : ". The volume has no home until you run swarm4j finish-upgrade"));
+    }
+    for (Mount mount : spec.task().container().mounts()) {
+      if (SharedStorage.isDeclared(spec, mount) && String.valueOf(mount.subpath()).contains("{{")) {
+        warnings.add(
+            "the subpath of the volume at "
+                + mount.target()
+                + " contains a placeholder, which nodes do not expand, so several tasks can write to the same folder; move the placeholder to the mount's source");
+      }
     }
     String guard = ofGuards(state, spec);
     if (!guard.isEmpty()) {

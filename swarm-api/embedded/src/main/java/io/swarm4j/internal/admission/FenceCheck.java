@@ -83,19 +83,11 @@ final class FenceCheck {
                     ? "add such a mount, or remove the label"
                     : "choose from " + String.join(", ", writable)))
         .that(
-            storage(withoutSubpaths(spec), 1).exclusive().stream()
-                .noneMatch(place -> place.contains("{{.")),
+            storage(spec, 1).exclusive().stream().noneMatch(place -> place.contains("{{.")),
             Fault.Code.CONTRADICTION,
             WRITER,
             text,
             "mounts that are the same for each task of a slot; remove the placeholders for the node and the task");
-  }
-
-  /** Removes the subpaths of all mounts, in which a placeholder is ordinary text. */
-  private static ServiceSpec withoutSubpaths(ServiceSpec spec) {
-    var container = spec.task().container();
-    List<Mount> mounts = container.mounts().stream().map(mount -> mount.withSubpath(null)).toList();
-    return spec.withTask(spec.task().withContainer(container.withMounts(mounts)));
   }
 
   private static void mode(Check check, ServiceSpec spec) {
