@@ -10,6 +10,7 @@ import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.time.Loop;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,9 +27,13 @@ import org.slf4j.LoggerFactory;
 final class TaskFiles {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRun.class);
 
+  /** The number of recent versions of each replaced file that are kept for redaction. */
+  private static final int KEPT_VERSIONS = 8;
+
   private final Agent agent;
   private final Loop loop;
   private final TaskRun run;
+  private final List<TaskFile> replacements = new ArrayList<>();
   private List<TaskFile> given = List.of();
   private Map<String, String> variables = Map.of();
   private boolean refreshing;
@@ -78,8 +83,18 @@ final class TaskFiles {
       refreshed(news, refused);
       return;
     }
+    news.forEach(this::keepForRedaction);
     FileVersions.replace(Objects.requireNonNull(run.container()), filledIn)
         .whenComplete((done, failure) -> loop.execute(() -> refreshed(news, failure)));
+  }
+
+  private void keepForRedaction(TaskFile file) {
+    replacements.remove(file);
+    replacements.add(file);
+    List<TaskFile> versions = replacements.stream().filter(file::isInPlaceOf).toList();
+    if (versions.size() > KEPT_VERSIONS) {
+      replacements.remove(versions.get(0));
+    }
   }
 
   private void refreshed(List<TaskFile> news, @Nullable Throwable failure) {
@@ -111,7 +126,7 @@ final class TaskFiles {
     }
     Assignment latest = run.assignment();
     Redactor redactor = Redactor.ofTaskErrors(latest.service());
-    for (List<TaskFile> files : List.of(given, latest.files())) {
+    for (List<TaskFile> files : List.of(given, replacements, latest.files())) {
       for (TaskFile file : files) {
         if (file.kind() == TaskFile.Kind.SECRET) {
           redactor.hide("secret " + file.target().name(), file.content());

@@ -2,6 +2,7 @@ package io.swarm4j.store.internal;
 
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.SecretReference;
 import io.swarm4j.model.Service;
@@ -15,6 +16,7 @@ import io.swarm4j.model.internal.Printable;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
 
@@ -60,7 +62,7 @@ public final class TaskErrors {
     } else if (status.reason() instanceof Reason.AwaitingHealth && status.health() != null) {
       List<TaskHealth.Result> log = status.health().log();
       boolean failed = !log.isEmpty() && log.get(log.size() - 1).exitCode() != 0;
-      output = failed ? log.get(log.size() - 1).output() : "";
+      output = failed ? withoutFiles(state, task, log.get(log.size() - 1).output()) : "";
     }
     if (output.isBlank()) {
       return "";
@@ -69,6 +71,33 @@ public final class TaskErrors {
     String line = Printable.line(redacted(state, printed, Redactor::of).err());
     int from = Math.max(0, line.length() - MAX_CHECK_OUTPUT);
     return (from == 0 ? "" : "... ") + line.substring(from);
+  }
+
+  /**
+   * Redacts an entry of a task's health log, which the agent reports unchanged. Returns an empty
+   * string if a secret or config has changed since the task was created, because the entry could
+   * then quote content that is no longer known.
+   */
+  private static String withoutFiles(State state, Task task, String output) {
+    Service service = state.service(task.serviceId());
+    ServiceSpec spec = service == null ? null : service.specAt(task.specVersion());
+    if (service == null || spec == null) {
+      return "";
+    }
+    Redactor redactor = Redactor.of(spec);
+    for (PayloadReference reference : spec.task().container().payloads()) {
+      VersionedPayload file = VersionedNames.payload(state.in(service.scope()), reference);
+      if (file == null || file.meta().version() > task.generation()) {
+        return "";
+      } else if (reference.isSecret()) {
+        redactor.hide("secret " + file.which().name(), file.data());
+      } else {
+        redactor.hideValue(
+            "config " + file.which().name(),
+            new String(file.data().bytes(), StandardCharsets.UTF_8));
+      }
+    }
+    return redactor.redact(output);
   }
 
   private static TaskStatus redacted(
