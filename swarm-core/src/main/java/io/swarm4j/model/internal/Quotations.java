@@ -24,6 +24,7 @@ final class Quotations {
   private static final int MIN_LENGTH = 3;
   private static final int BITS = 10;
   private static final long WINDOW = (1L << (PART * BITS)) - 1;
+  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\{1,4}(x\\p{XDigit}{2}|u\\p{XDigit}{4})|%00");
 
@@ -119,6 +120,17 @@ final class Quotations {
       findWhole(name, value);
       return;
     }
+    findParts(name, chars);
+    // A program without a UTF-8 locale prints other letters as question marks or escape sequences.
+    String ascii = NOT_ASCII.matcher(chars).replaceAll("");
+    if (ascii.length() < PART) {
+      findWhole(name, ascii);
+    } else if (ascii.length() < chars.length()) {
+      findParts(name, ascii);
+    }
+  }
+
+  private void findParts(String name, String chars) {
     long window = 0;
     for (int i = 0; i < chars.length(); i++) {
       window = shift(window, chars.charAt(i));

@@ -32,6 +32,8 @@ class RedactorTest {
         Arguments.of("p\0i\0n\0k\0", "in p\\u0000i\\u0000n\\u0000k\\u0000 now", "in * now"),
         Arguments.of("$%&!?", "bad value $%&!? here", "bad value * here"),
         Arguments.of("пароль123", "bad пароль123", "bad *"),
+        Arguments.of("grün-süß-42", "bad gr?n-s??-42 here", "bad * here"),
+        Arguments.of("grün-süß-42", "bad gr\\u00fcn-s\\u00fc\\u00df-42 here", "bad * here"),
         Arguments.of("1234", "pin 1234, port 51234", "pin *, port 51234"),
         Arguments.of("1", "exit status 1", "exit status 1"),
         Arguments.of(
