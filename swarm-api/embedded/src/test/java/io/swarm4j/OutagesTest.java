@@ -3,10 +3,13 @@ package io.swarm4j;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskState;
 import java.io.ByteArrayOutputStream;
@@ -125,6 +128,59 @@ class OutagesTest {
 
     swarm.services().awaitConverged("db", LIMIT);
     assertThat(ask()).isEqualTo(7);
+  }
+
+  @Test
+  void thePortOpensForASlotThatIsAddedDuringAnOutage() {
+    try (var first = faults.outage("db.1");
+        var second = faults.outage("db.2")) {
+      swarm.services().scale("db", 3);
+      while (!Thread.currentThread().isInterrupted()
+          && catchThrowable(() -> assertThat(ask()).isEqualTo(7)) != null) {
+        LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+      }
+
+      try (var third = faults.outage("db.3")) {
+        assertThatThrownBy(this::ask).isInstanceOf(ConnectException.class);
+      }
+    }
+  }
+
+  @Test
+  void anOutageOutlastsTheRestartOfAnAgent() throws IOException {
+    try (var down = faults.outage("db")) {
+      awaitHeldTasks(2);
+      faults.kill("w1").close();
+
+      assertThatThrownBy(this::ask).isInstanceOf(ConnectException.class);
+      assertThat(swarm.services().health("db").ready()).isZero();
+      assertThat(starts).hasValue(2);
+    }
+
+    swarm.services().awaitConverged("db", LIMIT);
+    assertThat(ask()).isEqualTo(7);
+    assertThat(starts).hasValue(4);
+  }
+
+  @Test
+  void anOutageOfATenantsGlobalServiceSparesItsNamesake() throws IOException {
+    Services acme = swarm.scopes().create("acme", ScopeQuota.NONE).services();
+    acme.create(
+        ServiceSpec.of("db", "server")
+            .withMode(new ServiceMode.Global())
+            .withPort(0, PORT)
+            .withRestart(swarm.services().get("db").spec().task().effectiveRestart()));
+    acme.awaitConverged("db", LIMIT);
+
+    try (var down = faults.outage("acme/db")) {
+      assertThat(ask()).isEqualTo(7);
+      uri = acme.uri("db", PORT);
+      assertThatThrownBy(this::ask).isInstanceOf(ConnectException.class);
+    }
+
+    acme.awaitConverged("db", LIMIT);
+    assertThat(ask()).isEqualTo(7);
+    assertThat(starts).hasValue(6);
   }
 
   @Test

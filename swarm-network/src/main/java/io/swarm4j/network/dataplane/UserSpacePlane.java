@@ -38,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,6 +97,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   /** The services whose published ports an injected outage has closed. */
   private Set<ServiceId> down = Set.of();
 
+  private Function<View, Set<ServiceId>> outages = state -> Set.of();
   private boolean dirty = true;
   private boolean applying;
   private volatile long applied;
@@ -252,6 +254,9 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     if (applying || closed) {
       return;
     }
+    Set<ServiceId> nowDown = outages.apply(view);
+    dirty |= !nowDown.equals(down);
+    down = nowDown;
     if (!dirty) {
       inForce(view.revision(), problems);
       return;
@@ -503,12 +508,11 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     return done;
   }
 
-  private CompletionStage<@Nullable Void> closeOnly(Set<ServiceId> services) {
+  private CompletionStage<@Nullable Void> closeOnly(Function<View, Set<ServiceId>> services) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     loop.execute(
         () -> {
-          dirty |= !services.equals(down);
-          down = services;
+          outages = services;
           settling.add(done);
           apply();
         });

@@ -1,10 +1,12 @@
 package io.swarm4j.network.internal;
 
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.store.View;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Supplies the relays through which a balancer connects to its backends when network faults are
@@ -47,8 +49,9 @@ public interface BackendRelays {
     /**
      * Closes the published ports of the given services, and reopens those of all other services.
      *
+     * @param services selects the services, and is called again for each later state
      * @return a stage that completes once the change has been applied
      */
-    CompletionStage<?> closeOnly(Set<ServiceId> services);
+    CompletionStage<?> closeOnly(Function<View, Set<ServiceId>> services);
   }
 }

@@ -65,7 +65,7 @@ public final class FaultInjection implements AutoCloseable {
     this.relayLoop = new RelayLoop(time, "swarm-" + swarm + "-relays");
     this.loop = time.newLoop("swarm-" + swarm + "-faults");
     this.packets = new PacketSwitch(relayLoop, rules, tasks);
-    this.outages = new Outages(new Waiting(time), views);
+    this.outages = new Outages(new Waiting(time));
     this.api =
         new FaultsApi(
             new Waiting(time),

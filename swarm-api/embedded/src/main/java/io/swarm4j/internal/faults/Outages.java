@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,14 +35,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Outages {
   private final Waiting waiting;
-  private final Supplier<View> views;
   private final List<Outage> active = new ArrayList<>();
   private final Map<TaskId, Gate> gates = new LinkedHashMap<>();
   private volatile PortCloser ports = services -> CompletableFuture.completedFuture(null);
 
-  Outages(Waiting waiting, Supplier<View> views) {
+  Outages(Waiting waiting) {
     this.waiting = waiting;
-    this.views = views;
   }
 
   void closePortsWith(PortCloser closer) {
@@ -105,17 +102,29 @@ final class Outages {
   }
 
   private void updatePorts() {
-    View view = views.get();
+    CompletionStage<?> applied;
+    synchronized (this) {
+      List<FaultTarget> targets = active.stream().map(outage -> outage.target).toList();
+      applied = ports.closeOnly(view -> targets.isEmpty() ? Set.of() : servicesDown(view, targets));
+    }
+    waiting.join(applied.thenApply(done -> true).toCompletableFuture());
+  }
+
+  private static Set<ServiceId> servicesDown(View view, List<FaultTarget> targets) {
     Set<ServiceId> down = new HashSet<>();
     for (Service service : view.services()) {
       String name = service.qualifiedName();
-      if (!view.slotsOf(service.id()).isEmpty()
-          && view.slotsOf(service.id()).stream()
-              .allMatch(slot -> isDown(new Peer("", name, name + "." + slot)))) {
+      if (targets.contains(new FaultTarget(FaultTarget.Kind.SERVICE, name))
+          || (!view.slotsOf(service.id()).isEmpty()
+              && view.slotsOf(service.id()).stream()
+                  .allMatch(
+                      slot ->
+                          targets.contains(
+                              new FaultTarget(FaultTarget.Kind.SLOT, name + "." + slot))))) {
         down.add(service.id());
       }
     }
-    waiting.join(ports.closeOnly(down).thenApply(done -> true).toCompletableFuture());
+    return down;
   }
 
   private synchronized boolean isDown(Peer task) {
