@@ -98,6 +98,11 @@ final class SpringBeans {
             Property property = new Property(name, declared.getOrDefault(name, value), value);
             if (!property.isOverriddenIn(environment.getPropertySources())) {
               property.checkBeans(environment.getPropertySources());
+              for (var parent = beans.getParent(); parent != null; parent = parent.getParent()) {
+                if (parent.getEnvironment() instanceof ConfigurableEnvironment inherited) {
+                  property.checkBeans(inherited.getPropertySources());
+                }
+              }
               property.checkFields(user);
             }
           });

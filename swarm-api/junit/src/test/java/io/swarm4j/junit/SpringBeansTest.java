@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,9 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.core.env.Environment;
+import org.springframework.test.context.ContextConfiguration;
+import org.springframework.test.context.ContextHierarchy;
+import org.springframework.test.context.junit.jupiter.SpringExtension;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
 /**
@@ -122,6 +126,23 @@ class SpringBeansTest {
     }
   }
 
+  @ExtendWith(SpringExtension.class)
+  @ContextHierarchy({
+    @ContextConfiguration(classes = Client.class),
+    @ContextConfiguration(classes = Plain.class)
+  })
+  static final class BeanOfTheParentContext extends OnMethod {}
+
+  @SpringBootTest(classes = Client.class, properties = "spring.main.lazy-initialization=true")
+  static final class LazyBean {
+    @Autowired Client client;
+
+    @WithDatabase
+    void first(Swarm swarm) {
+      assertIsOfSwarm(client.port, swarm);
+    }
+  }
+
   @BeforeEach
   void reset() {
     BODIES.set(0);
@@ -137,7 +158,9 @@ class SpringBeansTest {
         OneInstance.class,
         OnClassAndMethod.class,
         FieldOfTheTest.class,
-        BeanOfTheOuterClass.class
+        BeanOfTheOuterClass.class,
+        BeanOfTheParentContext.class,
+        LazyBean.class
       })
   void aTestWhoseBeansHaveAnotherAddressFailsBeforeItsBody(Class<?> test) {
     assertThat(FrameworksTest.run(false, test))
@@ -181,8 +204,27 @@ class SpringBeansTest {
     }
   }
 
+  @ExtendWith(SpringExtension.class)
+  @ContextHierarchy({
+    @ContextConfiguration(classes = Client.class),
+    @ContextConfiguration(classes = Plain.class)
+  })
+  @WithDatabase
+  static final class OnClassWithParentContext {
+    @Test
+    void runs(@Autowired Client client, Swarm swarm) {
+      assertIsOfSwarm(client.port, swarm);
+    }
+  }
+
   @ParameterizedTest
-  @ValueSource(classes = {ReadOnEachUse.class, SameAsDefault.class, OnClass.class})
+  @ValueSource(
+      classes = {
+        OnClassWithParentContext.class,
+        ReadOnEachUse.class,
+        SameAsDefault.class,
+        OnClass.class
+      })
   void aTestRunsIfNoBeanHoldsAnotherValue(Class<?> test) {
     assertThat(FrameworksTest.run(true, test)).isEmpty();
     assertThat(BODIES).hasPositiveValue();
