@@ -86,6 +86,27 @@ class KeptFilesTest {
   }
 
   @Test
+  void eachOutageEndsTheProcessBeforeItReturnsAndKeepsTheFilesAlsoOnAnotherNode()
+      throws IOException {
+    up(ALL_MOUNTS);
+
+    for (int round = 1; round <= 5; round++) {
+      assertThat(starts()).startsWith("work " + round);
+      Task task = running();
+      ProcessHandle process = ProcessHandle.of(task.status().container().pid()).orElseThrow();
+      try (var down = swarm.faults().outage("db")) {
+        assertThat(swarm.services().health("s_db").ready()).isZero();
+        assertThat(process.isAlive()).isFalse();
+        if (round == 5) {
+          swarm.nodes().drain(nodeOf(task), Duration.ZERO);
+        }
+      }
+    }
+
+    assertThat(starts()).isEqualTo("work 6 tmp 6 root 6 data 6 anonymous 6 named 6 tmpfs 1 bind 6");
+  }
+
+  @Test
   void filesSurviveARestartOfTheSwarm() throws IOException {
     up(ALL_MOUNTS);
     Task first = running();
