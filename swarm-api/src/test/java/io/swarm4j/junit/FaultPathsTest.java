@@ -410,6 +410,7 @@ class FaultPathsTest {
       URI published = swarm.services().uri("paths_echo", ECHO);
 
       try (var down = faults.outage("echo")) {
+        assertThat(swarm.services().health("paths_echo").ready()).isZero();
         until(() -> successor("paths_echo") != null);
         assertThatThrownBy(() -> new Socket(published.getHost(), published.getPort()).close())
             .isInstanceOf(ConnectException.class);
@@ -434,6 +435,7 @@ class FaultPathsTest {
       URI published = swarm.services().uri("paths_app", ECHO);
 
       try (var down = faults.outage("app")) {
+        assertThat(swarm.services().health("paths_app").ready()).isZero();
         until(() -> successor("paths_app") != null);
         assertThatThrownBy(() -> new Socket(published.getHost(), published.getPort()).close())
             .isInstanceOf(ConnectException.class);
