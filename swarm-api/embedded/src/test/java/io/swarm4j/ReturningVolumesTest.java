@@ -6,6 +6,7 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceMode;
@@ -13,7 +14,10 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.sim.SimulatedRuntime;
+import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -195,6 +199,28 @@ class ReturningVolumesTest {
     remove(deploy(acme, db("db").withLabels(Map.of("swarm4j.moves.local-data", "prefers"))));
 
     assertThat(hosts(acme)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "acme"})
+  void aRecoveryCancelsTheDeletionOfAVolumeButNotOfARemovedScope(String name) {
+    Swarm scope = root.scopes().open(name);
+    String home = deploy(scope, db("db"));
+    NodeId node = root.nodes().get(home).id();
+    scope.services().remove("db");
+    assertThat(hosts(scope)).isEmpty();
+    root.nodes().halt(home);
+    scope.volumes().delete("data");
+    root.scopes().create("globex", ScopeQuota.NONE);
+    root.scopes().removeWithData("globex");
+    time.advance(Duration.ofMinutes(1));
+    assertThat(PendingDeletions.of(root.view(), node)).hasSize(2);
+
+    View recovered = Epochs.begin(root.view(), time.now());
+
+    assertThat(PendingDeletions.of(recovered, node))
+        .extracting(PendingDeletions::volume)
+        .containsExactly("");
   }
 
   private Set<Volumes.Held> disk(String host) {

@@ -2,6 +2,7 @@ package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.FormerLeases;
@@ -12,6 +13,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Advances the revision of a state that has lost its latest changes in a restore or recovery, so
@@ -27,6 +30,14 @@ import java.util.concurrent.TimeUnit;
  * The numbers stay below 2<sup>53</sup>, so JSON parsers represent them exactly.
  */
 public final class Epochs {
+  /**
+   * The prefix of the kinds of records that order a node to delete volume data. The node's id
+   * follows the prefix. A record is named {@code <scope id>/<volume>}, with an empty volume for all
+   * volumes of the scope.
+   */
+  public static final String DELETION_KIND = StoredRecord.RESERVED + "deletion.";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Epochs.class);
 
   /**
    * How far the revision jumps after a restore if it cannot be taken from the wall clock. A restore
@@ -67,6 +78,10 @@ public final class Epochs {
    * made later commits that are now lost, and the jump keeps their revision numbers from being used
    * again. The copy has the same objects and change history, and its cluster is marked as
    * {@linkplain FormerLeases#recovered recovered}.
+   *
+   * <p>Pending deletions of single volumes are left out. The node may have carried out such a
+   * deletion since, and a new volume may have the same name. The deletion of a removed scope's
+   * volumes is kept, because no later scope has that scope's id.
    */
   public static View begin(View state, Instant now) {
     long byClock = TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, now));
@@ -81,6 +96,11 @@ public final class Epochs {
       } else if (object instanceof Cluster cluster) {
         objects.add(
             new FormerLeases(FormerLeases.of(cluster).remaining(), true).storeIn(cluster, now));
+      } else if (object instanceof StoredRecord record && deletesOneVolume(record)) {
+        LOG.warn(
+            "The pending deletion of volume {} on node {} is cancelled, because a newer volume may have that name. If you do not need the data, remove the volume on that node.",
+            record.name().replaceFirst("^/", ""),
+            record.kind().substring(DELETION_KIND.length()));
       } else {
         objects.add(object);
       }
@@ -88,6 +108,10 @@ public final class Epochs {
     List<byte[]> history = new ArrayList<>();
     StoredHistory.parts(state).forEach(history::add);
     return StoredHistory.restored(View.of(revision, objects), history);
+  }
+
+  private static boolean deletesOneVolume(StoredRecord record) {
+    return record.kind().startsWith(DELETION_KIND) && !record.name().endsWith("/");
   }
 
   /**

@@ -10,6 +10,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.store.internal.LevelRaise;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * methods must be given the state of the whole swarm, not the part that one tenant can see.
  */
 public final class PendingDeletions {
-  private static final String KIND = StoredRecord.RESERVED + "deletion.";
+  private static final String KIND = Epochs.DELETION_KIND;
 
   /** The feature level from which all nodes confirm a deletion. */
   private static final int LEVEL = 4;
