@@ -97,6 +97,49 @@ public final class VolumeClaims {
         .orElse(null);
   }
 
+  /**
+   * Finds the volume that another service uses under the same name, but in a slot with another
+   * number. For example, a backup job mounts {@code data-3}, which is the volume {@code
+   * data-{{.Task.Slot}}} of {@code db.3}. Returns null unless there is exactly one such volume.
+   *
+   * <p>Replicas that all mount the same name get no volume from this method, because each needs its
+   * own copy.
+   *
+   * @param required whether a job must run on the node that has its data. If not, only the job's
+   *     first slot follows a volume that all its slots mount
+   */
+  static @Nullable Volume ofOtherSlot(State state, VolumeName name, boolean required) {
+    if (!(name.slot() instanceof SlotKey.Numbered slot)) {
+      return null;
+    }
+    State scope = inScope(state, name);
+    ServiceSpec spec = name.spec();
+    String source = name.source();
+    boolean job = spec.mode().isJob();
+    SlotKey next = new SlotKey.Numbered(slot.number() + 1);
+    Stream<Volume> candidates;
+    if (!source.equals(new VolumeName(name.service(), spec, next, name.written()).source())) {
+      candidates =
+          Stream.of(FIRST, FIRST_OF_JOB).flatMap(key -> scope.volumesClaimed(source, key).stream());
+    } else if (job
+        ? required || slot.number() == 0
+        : spec.mode().equals(ServiceSpec.DEFAULT_MODE)) {
+      candidates = scope.volumes().stream().filter(volume -> volume.name().equals(source));
+    } else {
+      return null;
+    }
+    List<Volume> found = candidates.distinct().limit(2).toList();
+    if (found.size() != 1) {
+      return null;
+    }
+    Volume volume = found.get(0);
+    long foreign =
+        volume.claims().stream()
+            .filter(claim -> !claim.service().equalsIgnoreCase(spec.name()))
+            .count();
+    return foreign > 0 && (job || foreign == volume.claims().size()) ? volume : null;
+  }
+
   private static boolean isClaimedByOther(Volume volume, SlotKey slot, ServiceSpec spec) {
     return volume.claims().stream()
         .anyMatch(

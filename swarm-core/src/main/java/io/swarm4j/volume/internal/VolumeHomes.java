@@ -156,7 +156,8 @@ public final class VolumeHomes {
 
   /**
    * Returns the node that the scheduler tries first for a task, or null if there is no preference.
-   * This is normally the node that has the data of the task's slot.
+   * This is normally the node that has the data of the task's slot. A slot without data prefers the
+   * node where {@linkplain VolumeClaims#ofOtherSlot another service} has its volume.
    *
    * <p>If the task requires its data but the swarm knows no such node, a node that has reported a
    * volume with the right name is preferred. This finds the volumes that the swarm has forgotten
@@ -164,8 +165,19 @@ public final class VolumeHomes {
    */
   public static @Nullable NodeId preferred(State state, Task task) {
     NodeId home = home(state, task);
-    if (home != null || !isRequired(state, task)) {
+    if (home != null) {
       return home;
+    }
+    boolean required = isRequired(state, task);
+    for (VolumeName name : VolumeName.of(task.serviceId(), state.specOf(task), task.slot())) {
+      Volume other =
+          name.hasHome(state, required) ? VolumeClaims.ofOtherSlot(state, name, required) : null;
+      if (other != null && state.node(other.home()) != null) {
+        return other.home();
+      }
+    }
+    if (!required) {
+      return null;
     }
     List<String> names =
         VolumeName.of(task.serviceId(), state.specOf(task), task.slot()).stream()

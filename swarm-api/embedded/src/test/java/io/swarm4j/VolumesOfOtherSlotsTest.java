@@ -1,0 +1,47 @@
+package io.swarm4j;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Volume;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A task finds a volume that another service uses in a slot with another number. */
+class VolumesOfOtherSlotsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "acme, true, true",
+    "acme, true, false",
+    "acme, false, true",
+    "'', true, true",
+    "'', false, false"
+  })
+  void aTaskThatNamesTheVolumeOfOneReplicaCreatesNoEmptyCopy(
+      String name, boolean job, boolean databaseFirst) {
+    try (SimulatedSwarm sim = SimulatedSwarm.builder().workers(4).start()) {
+      sim.swarm().scopes().create("acme", ScopeQuota.NONE);
+      Swarm scope = sim.swarm().scopes().open(name);
+      ServiceSpec db =
+          ServiceSpec.of("db", "db").withReplicas(3).withVolume("data-{{.Task.Slot}}", "/data");
+      ServiceSpec copy =
+          ServiceSpec.of("copy", "copy")
+              .withVolume("data-3", "/data")
+              .withMode(job ? new ServiceMode.ReplicatedJob(1, 1) : ServiceSpec.DEFAULT_MODE);
+
+      for (ServiceSpec spec : databaseFirst ? List.of(db, copy) : List.of(copy, db)) {
+        scope.services().create(spec);
+        sim.pass(Duration.ofMinutes(1));
+      }
+
+      assertThat(scope.volumes().list())
+          .extracting(Volume::name)
+          .containsExactlyInAnyOrder("data-1", "data-2", "data-3");
+      assertThat(scope.volumes().get("data-3").claims()).hasSize(2);
+    }
+  }
+}
