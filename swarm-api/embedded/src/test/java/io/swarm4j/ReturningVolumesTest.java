@@ -223,6 +223,21 @@ class ReturningVolumesTest {
         .containsExactly("");
   }
 
+  @Test
+  void theDataThatASlotHasLeftIsReportedWhenItsMachineHasJoinedAgain() {
+    String home = deploy(root, db("db").withLabels(Map.of()));
+    remove(home);
+    assertThat(hosts(root)).hasSize(1);
+
+    join(home);
+
+    assertThat(hosts(root)).doesNotContain(home);
+    assertThat(UnrecordedVolumes.findings(root.view()))
+        .singleElement()
+        .asString()
+        .startsWith("node " + home + " holds a copy of volume data");
+  }
+
   private Set<Volumes.Held> disk(String host) {
     return disks.computeIfAbsent(host, name -> new HashSet<>());
   }

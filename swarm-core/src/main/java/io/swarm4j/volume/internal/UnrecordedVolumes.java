@@ -211,19 +211,29 @@ public final class UnrecordedVolumes {
   /**
    * Returns a warning for each stray copy of a volume whose data a service requires. A stray copy
    * has the same name as that volume, but is on a node where the swarm has not recorded it. The
-   * copy may contain data that the service no longer sees.
+   * copy may contain data that the service no longer sees. Whatever the service's policy is, a
+   * stray copy is also reported on the machine that a slot has left without its data.
    */
   public static List<String> findings(State state) {
     Map<Held, Volume> required = new HashMap<>();
+    Map<String, Map<Held, Volume>> leftByHost = new HashMap<>();
     for (Volume volume : state.volumes()) {
+      for (Volume.Claim claim : volume.claims()) {
+        if (!claim.formerHome().isEmpty()) {
+          leftByHost
+              .computeIfAbsent(claim.formerHome(), host -> new HashMap<>())
+              .put(key(state, volume), volume);
+        }
+      }
       if (volume.claims().stream().anyMatch(claim -> isRequired(state, volume, claim))) {
         required.putIfAbsent(key(state, volume), volume);
       }
     }
     List<String> found = new ArrayList<>();
     for (Node node : holders(state).toList()) {
+      Map<Held, Volume> left = leftByHost.getOrDefault(node.hostname(), Map.of());
       for (Held held : of(state, node.id())) {
-        Volume volume = required.get(held);
+        Volume volume = left.containsKey(held) ? left.get(held) : required.get(held);
         if (volume != null && !isRecorded(state, volume.scope(), volume.name(), node.id())) {
           found.add(
               "node "
