@@ -8,8 +8,10 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Volume;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A task finds a volume that another service uses in a slot with another number. */
 class VolumesOfOtherSlotsTest {
@@ -42,6 +44,56 @@ class VolumesOfOtherSlotsTest {
           .extracting(Volume::name)
           .containsExactlyInAnyOrder("data-1", "data-2", "data-3");
       assertThat(scope.volumes().get("data-3").claims()).hasSize(2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTaskThatGetsAnEmptyCopyIsReported(boolean mountsTwoVolumes) {
+    try (SimulatedSwarm sim = SimulatedSwarm.builder().workers(4).start()) {
+      Swarm scope = sim.swarm().scopes().create("acme", ScopeQuota.NONE);
+      scope
+          .services()
+          .create(
+              ServiceSpec.of("db", "db")
+                  .withReplicas(3)
+                  .withVolume("data-{{.Task.Slot}}", "/data"));
+      sim.pass(Duration.ofMinutes(1));
+      String home = scope.volumes().get("data-3").hostname();
+      ServiceSpec copy = ServiceSpec.of("copy", "copy").withVolume("data-3", "/data");
+
+      scope
+          .services()
+          .create(
+              mountsTwoVolumes
+                  ? copy.withVolume("data-1", "/other")
+                  : copy.withConstraint("node.hostname!=" + home));
+      sim.pass(Duration.ofMinutes(1));
+
+      assertThat(scope.services().explain("copy").toString()).contains("without its data", home);
+    }
+  }
+
+  @Test
+  void aTaskWhoseTwoVolumesBelongToServicesOnDifferentNodesIsReported() {
+    try (SimulatedSwarm sim = SimulatedSwarm.builder().workers(2).start()) {
+      Swarm scope = sim.swarm().scopes().create("acme", ScopeQuota.NONE);
+      for (String node : List.of("w1", "w2")) {
+        scope
+            .services()
+            .create(
+                ServiceSpec.of(node, "db")
+                    .withVolume(node, "/data")
+                    .withConstraint("node.hostname==" + node));
+      }
+      sim.pass(Duration.ofMinutes(1));
+
+      scope
+          .services()
+          .create(ServiceSpec.of("copy", "copy").withVolume("w1", "/a").withVolume("w2", "/b"));
+      sim.pass(Duration.ofMinutes(1));
+
+      assertThat(scope.services().explain("copy").toString()).contains("without its data");
     }
   }
 }

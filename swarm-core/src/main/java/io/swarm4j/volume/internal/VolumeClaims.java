@@ -372,6 +372,9 @@ public final class VolumeClaims {
         own != null || occasion == Occasion.ADOPTED
             ? own
             : shared(tx, name, VolumeHomes.isRequired(tx, task));
+    if (data == null && occasion != Occasion.ADOPTED && VolumeHomes.isRequired(tx, task)) {
+      data = ofOtherSlot(tx, name, true);
+    }
     boolean away = data != null && !data.home().equals(node.id());
     boolean moves = occasion == Occasion.STARTED || occasion == Occasion.RESUMED;
     if ((own != null && !away) || (away && !moves)) {
