@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.StoredText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -119,7 +120,7 @@ public final class Check {
     Set<Object> seen = new HashSet<>();
     for (int i = 0; i < values.size(); i++) {
       Object k = key.apply(values.get(i));
-      if (!seen.add(k)) {
+      if (!seen.add(StoredText.ofKey(k))) {
         that(false, Fault.Code.DUPLICATE, component + "[" + i + "]", k, "each value once");
       }
     }

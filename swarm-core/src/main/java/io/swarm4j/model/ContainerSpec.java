@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.StoredText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -310,9 +312,10 @@ public record ContainerSpec(
     for (String name : env.keySet()) {
       check.that(ENV_NAME.matcher(name).matches(), "env", name, "a variable name without '='");
     }
+    Set<?> envNames = StoredText.ofKeys(env.keySet());
     for (String name : hiddenEnv) {
       check.that(
-          ENV_NAME.matcher(name).matches() && !env.containsKey(name),
+          ENV_NAME.matcher(name).matches() && !envNames.contains(StoredText.of(name)),
           "hiddenEnv",
           name,
           "a variable name that contains no '=' and is not also set in env");

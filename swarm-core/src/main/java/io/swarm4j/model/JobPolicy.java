@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.StoredText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -143,9 +144,10 @@ public record JobPolicy(
             required,
             "no required parameters on a job that starts automatically; set onRequest, or give the"
                 + " parameters default values");
+    Set<?> withDefault = StoredText.ofKeys(parameters.keySet());
     for (String name : required) {
       check.that(
-          !parameters.containsKey(name),
+          !withDefault.contains(StoredText.of(name)),
           Fault.Code.CONTRADICTION,
           "required",
           name,

@@ -23,8 +23,22 @@ abstract class ContainerCodec extends ValueCodec {
 
   @Override
   final void write(EncodeBuffer out, Object value) {
-    out.writeVarint(size(value) + 1L);
-    writeElements(out, value);
+    Object distinct = withDistinctKeys(value);
+    out.writeVarint(size(distinct) + 1L);
+    writeElements(out, distinct);
+  }
+
+  /** Returns the container with only one of any keys that become equal in UTF-8. */
+  Object withDistinctKeys(Object container) {
+    return container;
+  }
+
+  /**
+   * Checks whether a decoded key may occur twice in undamaged data. Versions before 0.9.0 wrote all
+   * keys that differed only in unpaired surrogates, each of which became a question mark.
+   */
+  static boolean mayRepeat(Object key) {
+    return key instanceof String text && text.contains("?");
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.swarm4j.store.codec;
 
+import io.swarm4j.model.internal.StoredText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -16,6 +17,7 @@ public final class EncodeBuffer {
   private byte[] bytes;
   private int size;
   private int depth;
+  private boolean changedText;
 
   public EncodeBuffer() {
     this(FIRST_CAPACITY);
@@ -107,6 +109,14 @@ public final class EncodeBuffer {
   void writeString(String value) {
     byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
     writeBytes(utf8);
+    changedText |= StoredText.changes(value);
+  }
+
+  /** Returns whether an unpaired surrogate was replaced since the last call of this method. */
+  boolean takeChangedText() {
+    boolean changed = changedText;
+    changedText = false;
+    return changed;
   }
 
   void writeBytes(byte[] value) {

@@ -1,5 +1,6 @@
 package io.swarm4j.store.codec;
 
+import io.swarm4j.model.internal.StoredText;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -22,6 +23,19 @@ final class MapCodec extends ContainerCodec {
   @Override
   int size(Object container) {
     return ((Map<?, ?>) container).size();
+  }
+
+  @Override
+  Object withDistinctKeys(Object container) {
+    Map<?, ?> map = (Map<?, ?>) container;
+    if (!StoredText.changesAny(map.keySet())) {
+      return map;
+    }
+    Map<Object, Map.Entry<?, ?>> last = new LinkedHashMap<>();
+    map.entrySet().forEach(entry -> last.put(StoredText.ofKey(entry.getKey()), entry));
+    Map<Object, Object> distinct = new LinkedHashMap<>();
+    last.values().forEach(entry -> distinct.put(entry.getKey(), entry.getValue()));
+    return distinct;
   }
 
   @Override
@@ -57,7 +71,7 @@ final class MapCodec extends ContainerCodec {
     Map<Object, Object> map = new LinkedHashMap<>();
     for (int i = 0; i < size; i++) {
       Object key = keys.read(in);
-      if (map.put(key, values.read(in)) != null) {
+      if (map.put(key, values.read(in)) != null && !mayRepeat(key)) {
         throw new CodecFailure("the key " + key + " occurs twice in a map");
       }
     }

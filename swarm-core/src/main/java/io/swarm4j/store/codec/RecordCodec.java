@@ -11,8 +11,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Encodes immutable model objects in a compact binary format, and decodes them.
@@ -40,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * slow, so create one instance and reuse it.
  */
 public final class RecordCodec {
+  private static final Logger LOG = LoggerFactory.getLogger(RecordCodec.class);
+
   /** The capacity in bytes up to which a buffer is kept for reuse. */
   private static final int MAX_SPARE_BYTES = 128 << 10;
 
@@ -47,6 +52,8 @@ public final class RecordCodec {
 
   /** A buffer that the next encoding reuses, or null while an encoding uses it. */
   private final AtomicReference<@Nullable EncodeBuffer> spare = new AtomicReference<>();
+
+  private final AtomicBoolean warned = new AtomicBoolean();
 
   private RecordCodec() {}
 
@@ -86,6 +93,12 @@ public final class RecordCodec {
     int start = buffer.size();
     try {
       codec.write(buffer, value);
+      if (buffer.takeChangedText() && !warned.getAndSet(true)) {
+        LOG.warn(
+            "A label, variable or other text contains an unpaired surrogate, such as half of an"
+                + " emoji. It becomes a question mark on disk and on other nodes. Cut text only"
+                + " between code points. Further cases may not be logged.");
+      }
     } catch (CodecFailure failure) {
       buffer.rollBack(start);
       throw new SwarmException(

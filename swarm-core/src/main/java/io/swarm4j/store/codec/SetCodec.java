@@ -1,7 +1,10 @@
 package io.swarm4j.store.codec;
 
+import io.swarm4j.model.internal.StoredText;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,17 @@ final class SetCodec extends ContainerCodec {
   @Override
   int size(Object container) {
     return ((Set<?>) container).size();
+  }
+
+  @Override
+  Object withDistinctKeys(Object container) {
+    Set<?> set = (Set<?>) container;
+    if (!StoredText.changesAny(set)) {
+      return set;
+    }
+    Map<Object, Object> last = new LinkedHashMap<>();
+    set.forEach(each -> last.put(StoredText.ofKey(each), each));
+    return new LinkedHashSet<>(last.values());
   }
 
   @Override
@@ -47,7 +61,7 @@ final class SetCodec extends ContainerCodec {
     Set<Object> elements = new LinkedHashSet<>();
     for (int i = 0; i < size; i++) {
       Object each = element.read(in);
-      if (!elements.add(each)) {
+      if (!elements.add(each) && !mayRepeat(each)) {
         throw new CodecFailure("the element " + each + " occurs twice in a set");
       }
     }
