@@ -553,6 +553,9 @@ public final class SwarmNode implements AutoCloseable {
    * API from its start. Until the cluster has formed, watches wait, and reads and writes fail after
    * 20 seconds with a message that says what the node is waiting for.
    *
+   * <p>On a node without that list, a demotion closes the returned API and ends its watches. Call
+   * this method again after a promotion.
+   *
    * @return the API of the swarm
    * @throws UnavailableException if this node has no configured list of members and is a worker, is
    *     locked, or is not in a swarm

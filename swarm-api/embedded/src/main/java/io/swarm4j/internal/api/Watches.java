@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ public final class Watches {
   private final CallbackExecutor results;
   private final Executor callbacks;
   private final OpenOperations<CompletableFuture<?>> waits;
+  private final AtomicInteger recordWatches;
   private final AtomicBoolean closed;
 
   /**
@@ -57,6 +59,7 @@ public final class Watches {
     this.results = access.results();
     this.callbacks = waiting.time() instanceof VirtualTime ? loop : access.callbacks();
     this.waits = new OpenOperations<>();
+    this.recordWatches = new AtomicInteger();
     this.closed = new AtomicBoolean();
   }
 
@@ -71,6 +74,7 @@ public final class Watches {
     this.results = whole.results;
     this.callbacks = whole.callbacks;
     this.waits = whole.waits;
+    this.recordWatches = whole.recordWatches;
     this.closed = whole.closed;
   }
 
@@ -191,6 +195,11 @@ public final class Watches {
       }
     }
     return barrier;
+  }
+
+  /** Returns the counter of the open watches of records, which all scopes share. */
+  public AtomicInteger recordWatches() {
+    return recordWatches;
   }
 
   public boolean isClosed() {

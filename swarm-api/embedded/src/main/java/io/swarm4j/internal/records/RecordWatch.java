@@ -50,6 +50,7 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
     RecordWatch<T> watch = new RecordWatch<>(records, listener);
     watch.watches.requireOpen();
     watch.resumeAfter(watch.watches.catchUp());
+    watch.watches.recordWatches().incrementAndGet();
     return watch;
   }
 
@@ -139,6 +140,9 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
 
   @Override
   public synchronized void close() {
+    if (!closed) {
+      watches.recordWatches().decrementAndGet();
+    }
     closed = true;
     Closeables.quietly(following);
   }

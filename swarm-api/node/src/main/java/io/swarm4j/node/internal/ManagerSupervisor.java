@@ -310,6 +310,12 @@ final class ManagerSupervisor {
   }
 
   private void becomeWorker() {
+    Host ending = host();
+    if (ending != null && ending.watches().recordWatches().get() > 0) {
+      LOG.warn(
+          "This node's watches of records end, because the node is being demoted. After a"
+              + " promotion, call SwarmNode.swarm() again and start new watches.");
+    }
     stop();
     assembly.followLeader();
     deleteLog();
