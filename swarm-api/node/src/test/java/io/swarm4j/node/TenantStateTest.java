@@ -41,7 +41,9 @@ class TenantStateTest {
   void start(@TempDir Path root) {
     cluster = new TestCluster(root, 3);
     for (int i = 0; i < 3; i++) {
-      managers.add(cluster.start(cluster.builder(i).admission(this::admitOneRival)));
+      int member = i;
+      managers.add(
+          cluster.start(cluster.builder(i).admission(request -> admitOneRival(member, request))));
     }
     TestCluster.awaitWhole(managers);
   }
@@ -51,15 +53,19 @@ class TenantStateTest {
     cluster.close();
   }
 
-  /** Holds back the first reviews until all three rivals have read a state without the others. */
-  private void admitOneRival(Admission.Request request) {
+  /**
+   * Holds back the leader's reviews until all three rivals have read a state without the others.
+   */
+  private void admitOneRival(int member, Admission.Request request) {
     if (request.name().startsWith("rival-")) {
       long rivals =
           request.state().services().stream()
               .filter(each -> each.name().startsWith("rival-"))
               .count();
-      reviewed.add(request.name());
-      TestCluster.await(() -> reviewed.size() == 3, () -> reviewed);
+      if (managers.get(member).member().manager().manager().isLeading()) {
+        reviewed.add(request.name());
+        TestCluster.await(() -> reviewed.size() == 3, () -> reviewed);
+      }
       if (rivals > 1) {
         request.refuse("the place is taken");
       }
