@@ -27,9 +27,9 @@ import java.util.List;
  * that {@link io.swarm4j.sim.InjectedFault} offers for a simulated swarm.
  *
  * <p>The target of a fault is the name of a node ({@code w1}), a service ({@code shop_orders}, or
- * {@code orders} if only one stack has such a service) or a slot ({@code orders.2}). The target
- * includes tasks that start later. If a node and a service have the same name, write {@code
- * node:name} or {@code service:name}.
+ * {@code orders} if only one stack has such a service) or a slot ({@code orders.2}). The target of
+ * a network fault or an outage includes tasks that start later. If a node and a service have the
+ * same name, write {@code node:name} or {@code service:name}.
  *
  * <p>All methods throw {@link io.swarm4j.model.NotFoundException} for an unknown name. They throw
  * {@link io.swarm4j.model.ConflictException} for an ambiguous name, and for a fault that cannot be
@@ -264,9 +264,11 @@ public interface Faults {
 
   /**
    * Returns a message for each network fault that has ended without affecting any connection. This
-   * usually means that the test has named the wrong nodes or services as the fault's two sides. The
-   * messages are also logged as warnings, and printed to standard error. They are followed by a
-   * message for each loss of a helper container or of the container engine.
+   * usually means that the test has named the wrong nodes or services as the fault's two sides.
+   * There is also a message if {@link Services#connect} has bypassed a network fault, or if a
+   * freeze or a disk loss has missed a task that was not running. The messages are also logged as
+   * warnings, and printed to standard error. They are followed by a message for each loss of a
+   * helper container or of the container engine.
    *
    * @return the messages of each kind, oldest first
    * @since 0.5.0

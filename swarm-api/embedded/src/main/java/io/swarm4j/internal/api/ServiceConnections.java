@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -49,10 +50,15 @@ final class ServiceConnections {
   private final NodeStreams streams;
   private final Time time;
   private final Map<ServiceId, Long> turns = new ConcurrentHashMap<>();
+  private volatile BiConsumer<TaskId, Socket> listener = (task, socket) -> {};
 
   ServiceConnections(NodeStreams streams, Time time) {
     this.streams = streams;
     this.time = time;
+  }
+
+  void onBalanced(BiConsumer<TaskId, Socket> newListener) {
+    listener = newListener;
   }
 
   /**
@@ -77,13 +83,18 @@ final class ServiceConnections {
         if (node == null || OldNodes.isOld(node)) {
           throw new ConnectException("its node is gone, or runs a release before 0.3.0");
         }
-        return TaskSocket.open(
-            streams,
-            node.id(),
-            new TaskRequest.Connect(task.id(), port, drain),
-            service.name(),
-            time,
-            refusals.size() + 1 < candidates.size() ? CONNECT_TIMEOUT : LAST_CONNECT_TIMEOUT);
+        Socket socket =
+            TaskSocket.open(
+                streams,
+                node.id(),
+                new TaskRequest.Connect(task.id(), port, drain),
+                service.name(),
+                time,
+                refusals.size() + 1 < candidates.size() ? CONNECT_TIMEOUT : LAST_CONNECT_TIMEOUT);
+        if (only == null) {
+          listener.accept(task.id(), socket);
+        }
+        return socket;
       } catch (ConnectException refused) {
         refusals.add(view.nameOf(task) + ": " + refused.getMessage());
       }

@@ -7,6 +7,7 @@ import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.CallbackExecutor;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.AccessPolicy;
@@ -20,9 +21,11 @@ import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.OpenOperations;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +109,14 @@ public final class TaskAccess implements AutoCloseable {
 
   TaskConsole console() {
     return console;
+  }
+
+  /**
+   * Sets the listener for the connections that {@code Services.connect} opens to a service, but not
+   * to a slot.
+   */
+  public void onServiceConnection(BiConsumer<TaskId, Socket> listener) {
+    connections.onBalanced(listener);
   }
 
   ServiceConnections connections() {

@@ -153,6 +153,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       resources.own(network.lease());
       this.host = new Host(options, watchLoop, this, this, network);
       resources.own(host.taskAccess());
+      if (faults != null) {
+        host.taskAccess().onServiceConnection(faults::noteUnrelayed);
+      }
     } catch (Throwable failed) {
       Closeables.undoAfter(failed, resources::close);
       throw failed;

@@ -152,7 +152,7 @@ final class DatagramRelay implements RelayLoop.Relay {
     private void deliver(
         TransitBuffer direction, Peer from, Peer to, DatagramChannel via, SocketAddress receiver)
         throws IOException {
-      if (!rules.passes(from, to)) {
+      if (!direction.isEmpty() && !rules.passes(from, to)) {
         direction.clear();
       }
       ByteBuffer datagram;

@@ -179,6 +179,12 @@ final class FaultCoverage {
                                 || misses.test((from, to) -> rule.matches(to, from), other)));
   }
 
+  /** Checks whether the rules match the traffic between a task and a client on the task's node. */
+  boolean concernsApplication(List<TrafficRule> rules, LocalTask task) {
+    Peer peer = tasks.onNetwork(task.peer());
+    return apply(rules, Peer.ofApplication(peer.node()), peer);
+  }
+
   /** Checks whether the rules match any traffic of a task, including that with the application. */
   boolean concerns(List<TrafficRule> rules, LocalTask task) {
     Peer peer = tasks.onNetwork(task.peer());

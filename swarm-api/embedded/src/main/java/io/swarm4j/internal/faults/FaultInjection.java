@@ -9,6 +9,7 @@ import io.swarm4j.internal.Losses;
 import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.store.Log;
@@ -17,6 +18,7 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -111,6 +113,14 @@ public final class FaultInjection implements AutoCloseable {
   /** Returns the component that applies network faults to the packets between containers. */
   public PacketFaults packets() {
     return packets;
+  }
+
+  /**
+   * Records a connection from the application to a task that passes no relay, so that the faults
+   * that it bypasses print a warning.
+   */
+  public void noteUnrelayed(TaskId task, Socket socket) {
+    api.noteUnrelayed(task, socket);
   }
 
   /** Returns the public API through which users inject faults. */

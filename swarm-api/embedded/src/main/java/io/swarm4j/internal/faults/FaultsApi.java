@@ -18,10 +18,12 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -70,6 +72,7 @@ final class FaultsApi implements TrackedFaults {
   private final List<ActiveFault> activeFaults = new CopyOnWriteArrayList<>();
   private final List<Event> timeline = new CopyOnWriteArrayList<>();
   private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private final Map<Socket, TaskId> unrelayed = new ConcurrentHashMap<>();
   private @Nullable InetSocketAddress proxy;
   private volatile Runnable callerCheck = () -> {};
   private boolean closed;
@@ -249,7 +252,21 @@ final class FaultsApi implements TrackedFaults {
       throw new ConflictException(text + " is refused, because it " + bypass);
     }
     coverage.unguardedAddresses(added).forEach(gap -> report(text + " " + gap));
-    return fault.begun();
+    Active begun = fault.begun();
+    unrelayed.keySet().removeIf(Socket::isClosed);
+    unrelayed.values().forEach(fault::warnIfBypassed);
+    return begun;
+  }
+
+  void noteUnrelayed(TaskId task, Socket socket) {
+    unrelayed.keySet().removeIf(Socket::isClosed);
+    unrelayed.put(socket, task);
+    activeFaults.forEach(fault -> fault.warnIfBypassed(task));
+  }
+
+  private void warn(String warning) {
+    report(warning);
+    warnings.add(warning);
   }
 
   /** Logs a warning, and also prints it, because many test suites have no logger. */
@@ -282,6 +299,10 @@ final class FaultsApi implements TrackedFaults {
     ActiveFault fault =
         new ActiveFault(text, added, Target.PROCESSES, null, () -> signals.thaw(frozen));
     frozen.forEach(task -> fault.affected.add(task.id()));
+    Set<TaskId> paused = Set.copyOf(fault.affected);
+    fault.escapesFreeze =
+        task ->
+            side.test(task.peer()) && !paused.contains(task.id()) && hasStarted(views.get(), task);
     return fault.begun();
   }
 
@@ -312,8 +333,7 @@ final class FaultsApi implements TrackedFaults {
     View view = views.get();
     List<LocalTask> found = new ArrayList<>();
     for (LocalTask task : tasks.live()) {
-      Task known = view.task(task.id());
-      if (side.test(task.peer()) && known != null && known.status().container() != null) {
+      if (side.test(task.peer()) && hasStarted(view, task)) {
         found.add(task);
       }
     }
@@ -322,6 +342,11 @@ final class FaultsApi implements TrackedFaults {
           fault + " is refused, because " + side + " has no running task; await the service first");
     }
     return found;
+  }
+
+  private static boolean hasStarted(View view, LocalTask task) {
+    Task known = view.task(task.id());
+    return known != null && known.status().container() != null;
   }
 
   /**
@@ -416,6 +441,7 @@ final class FaultsApi implements TrackedFaults {
         .orThrow();
     String text = "disk loss of " + side;
     List<LocalTask> victims = started(side, text);
+    List<String> spared = slotsWithout(side, victims);
     List<Consumer<Boolean>> disks = new ArrayList<>();
     for (LocalTask task : victims) {
       Consumer<Boolean> disk = tasks.disk(task);
@@ -436,7 +462,26 @@ final class FaultsApi implements TrackedFaults {
       throw refused;
     }
     recordEvent(text);
+    if (!spared.isEmpty()) {
+      warn(text + " has skipped " + spared + ", where no task runs; await the service first");
+    }
     victims.forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
+  }
+
+  /** Returns the slots of the target that should have a task, but have none of the given tasks. */
+  private List<String> slotsWithout(FaultTarget side, List<LocalTask> running) {
+    if (side.kind() != FaultTarget.Kind.SERVICE) {
+      return List.of();
+    }
+    View view = views.get();
+    return FaultTarget.services(view, side.name()).stream()
+        .flatMap(service -> view.tasksOf(service.id()).stream())
+        .filter(Task::isDesiredAlive)
+        .map(view::qualifiedNameOf)
+        .filter(slot -> running.stream().noneMatch(task -> task.peer().slot().equals(slot)))
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   @Override
@@ -621,6 +666,8 @@ final class FaultsApi implements TrackedFaults {
     /** The tasks that this fault has frozen, or whose traffic it has concerned. */
     private final Set<TaskId> affected = ConcurrentHashMap.newKeySet();
 
+    private final Set<String> reportedGaps = ConcurrentHashMap.newKeySet();
+    private Predicate<LocalTask> escapesFreeze = task -> false;
     private volatile @Nullable String missed;
     private boolean includesApplication;
 
@@ -664,12 +711,37 @@ final class FaultsApi implements TrackedFaults {
                         + " address, because connections to a slot's uri bypass all faults"
                     : "if the test's own connections were meant, name Faults.APPLICATION as one"
                         + " side");
-        report(warning);
-        warnings.add(warning);
+        warn(warning);
+      }
+    }
+
+    private void warnOnce(String gap) {
+      if (reportedGaps.add(gap)) {
+        warn(text + " " + gap);
+      }
+    }
+
+    /**
+     * Warns if this fault covers the application's traffic with a task that has an unrelayed
+     * connection.
+     */
+    void warnIfBypassed(TaskId id) {
+      LocalTask task = tasks.get(id);
+      if (target == Target.NETWORK && task != null && coverage.concernsApplication(added, task)) {
+        warnOnce(
+            "does not affect the connections of Services.connect to "
+                + task.peer().service()
+                + "; connect to a published port with Services.uri, or use Faults.proxy()");
       }
     }
 
     void noteIfMissed(LocalTask task) {
+      if (escapesFreeze.test(task)) {
+        warnOnce(
+            "has not paused a task of "
+                + task.peer().slot()
+                + " that started later; freeze the slot again when its new task runs");
+      }
       if (target == Target.NETWORK) {
         coverage.findBypass(added, task).ifPresent(why -> missed = why);
         if (coverage.concerns(added, task)) {

@@ -168,9 +168,19 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
    * only if all running tasks of the service are unreachable.
    */
   boolean isBlocked(Route route) {
+    return destinations(route).stream().noneMatch(peer -> rules.connects(route.from(), peer));
+  }
+
+  /**
+   * Checks a route as {@link #isBlocked} does, but does not count as traffic that has met a fault.
+   */
+  boolean wouldBlock(Route route) {
+    return destinations(route).stream().allMatch(peer -> rules.separates(route.from(), peer));
+  }
+
+  private List<Peer> destinations(Route route) {
     List<Peer> backends = route.kind() == Route.Kind.VIRTUAL ? backends(route.to()) : List.of();
-    return (backends.isEmpty() ? List.of(route.to()) : backends)
-        .stream().noneMatch(peer -> rules.connects(route.from(), peer));
+    return backends.isEmpty() ? List.of(route.to()) : backends;
   }
 
   private List<Peer> backends(Peer any) {

@@ -53,6 +53,16 @@ final class Rules {
     return rules.stream().anyMatch(rule -> rule.matches(one, other) || rule.matches(other, one));
   }
 
+  /**
+   * Returns whether a rule blocks either direction between two peers. Unlike {@link #connects},
+   * this method does not count the rule as applied.
+   */
+  boolean separates(Peer one, Peer other) {
+    return rules.stream()
+        .filter(rule -> rule.effect() == Effect.SILENCE)
+        .anyMatch(rule -> rule.matches(one, other) || rule.matches(other, one));
+  }
+
   /** Returns whether any rule resets connections. */
   boolean mayReset() {
     return rules.stream().anyMatch(rule -> rule.effect() == Effect.RESET);

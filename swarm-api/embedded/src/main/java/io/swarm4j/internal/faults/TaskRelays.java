@@ -151,7 +151,7 @@ final class TaskRelays implements BackendRelays {
     Supplier<StreamRelay> relays = () -> relay(route.get());
     RelayPort port =
         use == Use.GATE
-            ? RelayPort.gate(loop, relays, () -> routes.isBlocked(route.get()))
+            ? RelayPort.gate(loop, relays, () -> routes.wouldBlock(route.get()))
             : RelayPort.shared(loop, relays);
     return new Opened(port, port.address());
   }
