@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable PortMap ports) {
 
+  /** The address under which a Java program reaches 127.0.0.1 of the machine. */
+  private static final Ip HOST_GATEWAY = Ip.v4(127, 0, 0, 254);
+
   /**
    * The order in which {@link io.swarm4j.Services#uri} chooses a node: ready nodes first, then the
    * leader, then by host name.
@@ -37,7 +40,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
 
   /**
    * Returns the route from a task to a destination, or null if the destination is the task itself
-   * or is outside the swarm.
+   * or is outside the swarm. The host gateway has a route, although it is outside the swarm.
    */
   @Nullable Route of(LocalTask caller, InetSocketAddress destination) {
     if (destination.isUnresolved() || caller.addresses().isEmpty()) {
@@ -45,6 +48,9 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
     }
     Ip address = Ip.of(destination.getAddress());
     Ip own = source(caller, address);
+    if (address.equals(HOST_GATEWAY)) {
+      return toMachine(caller.peer(), own, destination.getPort());
+    }
     InetAddress source = ports == null ? own.toInetAddress() : ports.machine();
     InetSocketAddress target =
         ports == null ? destination : ports.find(address, destination.getPort());
@@ -85,6 +91,28 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
     return node == null
         ? null
         : new Route(caller.peer(), node, Route.Kind.PUBLISHED, own, source, target);
+  }
+
+  /**
+   * Returns the route to a port of 127.0.0.1. A port that no service publishes belongs to the
+   * application.
+   */
+  private Route toMachine(Peer caller, Ip own, int port) {
+    InetAddress machine = RelayPort.ANY.getAddress();
+    boolean published = isPublished(port);
+    return new Route(
+        caller,
+        published ? Peer.ofNode(caller.node()) : Peer.ofApplication(""),
+        published ? Route.Kind.PUBLISHED : Route.Kind.DIRECT,
+        own,
+        machine,
+        new InetSocketAddress(machine, port));
+  }
+
+  private boolean isPublished(int port) {
+    return views.get().services().stream()
+        .flatMap(service -> service.endpoint().ports().stream())
+        .anyMatch(each -> each.published() == port);
   }
 
   /**
@@ -138,9 +166,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
         services.stream()
                 .flatMap(service -> service.endpoint().virtualIps().stream())
                 .noneMatch(vip -> vip.address().equals(address))
-            && services.stream()
-                .flatMap(service -> service.endpoint().ports().stream())
-                .anyMatch(port -> port.published() == frontend.getPort());
+            && isPublished(frontend.getPort());
     return published ? Peer.ofApplication(node.node()) : node;
   }
 

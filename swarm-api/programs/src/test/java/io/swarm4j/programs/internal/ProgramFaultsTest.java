@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.swarm4j.Faults;
 import io.swarm4j.Program;
 import io.swarm4j.Swarm;
@@ -11,6 +12,10 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
@@ -96,6 +101,49 @@ class ProgramFaultsTest {
     // The program may still be stopping when the next test injects its faults.
     faults.serverOnly("plain");
     swarm.services().remove("plain");
+  }
+
+  @Test
+  void aFaultWithTheApplicationCoversAServerOfTheTest() throws IOException {
+    HttpServer mock =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    mock.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 4);
+            exchange.getResponseBody().write("mock".getBytes(UTF_8));
+          }
+        });
+    mock.start();
+    try {
+      String query = "/?url,host.docker.internal," + mock.getAddress().getPort();
+      URI slot = swarm.services().uri("client.1", Peer.HTTP).resolve(query);
+      try (var reset = faults.between(Faults.APPLICATION, "client").reset();
+          InputStream answer = slot.toURL().openStream()) {
+        assertThat(answer).asString(UTF_8).contains("Exception");
+      }
+      try (InputStream answer = slot.toURL().openStream()) {
+        assertThat(answer).asString(UTF_8).isEqualTo("mock");
+      }
+    } finally {
+      mock.stop(0);
+    }
+  }
+
+  @Test
+  void datagramsReachAServerOfTheTestThroughTheRelays() throws IOException {
+    try (var mock = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+      mock.setSoTimeout((int) Peers.LIMIT.toMillis());
+      CompletableFuture<String> answer =
+          unanswered("connected,host.docker.internal," + mock.getLocalPort());
+      DatagramPacket packet = new DatagramPacket(new byte[100], 100);
+      mock.receive(packet);
+      packet.setData("mock".getBytes(UTF_8));
+      mock.send(packet);
+
+      assertThat(answer).succeedsWithin(Peers.LIMIT).asString().startsWith("mock");
+    }
   }
 
   @Test

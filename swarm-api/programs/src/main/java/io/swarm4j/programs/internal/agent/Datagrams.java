@@ -104,7 +104,9 @@ public final class Datagrams {
 
   private static InetSocketAddress route(InetAddress address, int port) throws IOException {
     if (address.equals(Addresses.HOST_GATEWAY)) {
-      return new InetSocketAddress(Addresses.MACHINE, port);
+      return Settings.RELAYED && Addresses.ISOLATED && port != DNS
+          ? placeOf(address, port)
+          : new InetSocketAddress(Addresses.MACHINE, port);
     }
     boolean localhost = Addresses.isLocalhost(address);
     if (localhost && Sockets.hasBoundDatagrams(port)) {

@@ -115,7 +115,9 @@ public final class Sockets {
   private static InetSocketAddress route(
       boolean ipv6, FileDescriptor fd, InetAddress address, int port) throws IOException {
     if (address.equals(Addresses.HOST_GATEWAY)) {
-      return new InetSocketAddress(Addresses.MACHINE, port);
+      return Settings.RELAYED && Addresses.ISOLATED
+          ? Addresses.socket(Parent.ask(Parent.CONNECT, Addresses.text(address, port) + " 0"))
+          : new InetSocketAddress(Addresses.MACHINE, port);
     }
     if (!Addresses.ISOLATED) {
       return new InetSocketAddress(address, port);
