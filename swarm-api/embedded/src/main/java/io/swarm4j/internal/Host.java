@@ -62,6 +62,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   private final TaskAccess taskAccess;
   private final Watches watches;
   private final AdmissionChain chain;
+  private final Backlog backlog;
   private final PlacementModels placement;
   private final OptimisticUpdates updates = new OptimisticUpdates(this);
   private final StateAccess state;
@@ -116,6 +117,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
             options.audit());
     this.watches = new Watches(state, watchLoop, waiting, taskAccess);
     this.chain = new AdmissionChain(options, network, watchLoop);
+    this.backlog = new Backlog(() -> chain().isHeapFull() && !state.isLeading());
     this.whole = this;
     this.scope = Scope.DEFAULT;
     this.scopeId = null;
@@ -132,6 +134,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     this.taskAccess = new TaskAccess(whole.taskAccess, state);
     this.watches = new Watches(whole.watches, state);
     this.chain = whole.chain;
+    this.backlog = whole.backlog;
     this.whole = whole;
     this.scope = scope;
     this.scopeId = id;
@@ -257,6 +260,10 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
    */
   @Override
   public <T> CompletionStage<T> call(Function<RequestContext, CompletionStage<T>> steps) {
+    RuntimeException refusal = backlog.refusal();
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
+    }
     RequestContext context = context();
     return abandoning(steps.apply(context), context::abandon);
   }
@@ -298,7 +305,12 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
           context.requireAwaited();
           return warnings.during(() -> request.apply(tx));
         };
-    return chain.submit(context, whileAwaited, admitted -> state.submit(context, admitted));
+    return backlog.track(
+        chain.submit(context, whileAwaited, admitted -> state.submit(context, admitted)));
+  }
+
+  public Backlog backlog() {
+    return backlog;
   }
 
   /** Returns the admission chain, through which every user request passes. */

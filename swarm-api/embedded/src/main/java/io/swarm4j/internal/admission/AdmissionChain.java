@@ -83,6 +83,7 @@ public final class AdmissionChain implements AutoCloseable {
   private final Loop timers;
   private final Time time;
   private final ClusterVolumes volumes;
+  private final HeapGuard heap;
   private final StoredBytes bytes;
   private final Eligibility eligibility;
 
@@ -128,10 +129,11 @@ public final class AdmissionChain implements AutoCloseable {
     this.turns = new ReviewQueue(timers);
     this.time = options.time();
     this.volumes = options.placement().volumes();
+    this.heap = HeapGuard.of(time);
     this.bytes =
         new StoredBytes(
             options.admission().stream().anyMatch(RestrictedProfile.class::isInstance),
-            HeapGuard.of(time),
+            heap,
             StateCapacity.of(time),
             eligibility);
   }
@@ -239,6 +241,11 @@ public final class AdmissionChain implements AutoCloseable {
   /** Checks whether the constraints and the custom filters allow the tasks of a spec on a node. */
   public boolean allows(ServiceSpec spec, Node node) {
     return eligibility.allows(spec, node);
+  }
+
+  /** Checks whether this process's heap is too full for requests that enlarge the state. */
+  public boolean isHeapFull() {
+    return heap.isFull();
   }
 
   StoredBytes storedBytes() {

@@ -100,6 +100,19 @@ final class HeapGuard {
       grownWhileFull = grown;
       return;
     }
+    if (staysAbove(max, used)) {
+      throw full();
+    }
+  }
+
+  /** Checks whether the heap is too full even for the operator's requests. */
+  synchronized boolean isFull() {
+    double used = usage.getAsDouble();
+    return used >= MAX_FOR_OPERATOR && staysAbove(MAX_FOR_OPERATOR, used);
+  }
+
+  /** Checks whether the usage reaches {@code max} even without garbage. */
+  private boolean staysAbove(double max, double used) {
     if (live < 0
         || time.nanoTime() - collectedAt > COLLECTION_INTERVAL.toNanos()
         || (live < max && used > live + MAX_DRIFT)) {
@@ -107,9 +120,7 @@ final class HeapGuard {
       collectedAt = time.nanoTime();
       live = usage.getAsDouble();
     }
-    if (live >= max) {
-      throw full();
-    }
+    return live >= max;
   }
 
   static ConflictException full() {

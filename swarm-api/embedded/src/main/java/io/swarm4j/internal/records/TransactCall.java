@@ -150,6 +150,11 @@ public final class TransactCall {
    *     before this call began
    */
   private void attempt(boolean current) {
+    RuntimeException refusal = conflicts == 0 ? host.backlog().refusal() : null;
+    if (refusal != null) {
+      result.completeExceptionally(refusal);
+      return;
+    }
     Draft draft = new Draft(host, context, chance.nextLong());
     StoredRecord earlier = draft.snapshot().record(receipt);
     if (content != null) {
