@@ -70,8 +70,15 @@ class ResizedClusterTest {
       for (String leaving : List.of("pod2", "pod1")) {
         SwarmNode first = pods.get(0);
         first.swarm().nodes().update(leaving, spec -> spec.withRole(NodeRole.WORKER));
+        // If the leader was demoted, the others are unreachable until they have a new session.
         TestCluster.await(
-            () -> first.swarm().nodes().get(leaving).role() == NodeRole.WORKER, first::troubles);
+            () ->
+                first.swarm().nodes().list().stream()
+                    .allMatch(
+                        node ->
+                            node.role() == node.spec().role()
+                                && (node.manager() == null || node.manager().reachable())),
+            first::troubles);
       }
       apply(1);
 
