@@ -37,7 +37,7 @@ final class RequestWindow {
     return requests < MAX_REQUESTS && bytes < MAX_BYTES;
   }
 
-  /** The position of one request. The request stays admitted through its retries. */
+  /** Tracks whether one request waits or is admitted. Its retries need no new admission. */
   final class Place {
     private final MonotonicTime deadline;
     private long arrival;
