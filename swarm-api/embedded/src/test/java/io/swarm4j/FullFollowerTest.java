@@ -3,6 +3,7 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.testing.TestJvm;
 import io.swarm4j.time.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,16 +27,10 @@ class FullFollowerTest {
       String kind, @TempDir Path folder) throws IOException, InterruptedException {
     Path output = folder.resolve("output");
     Process follower =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Burst.class.getName(),
-                kind)
+        TestJvm.of(Burst.class)
+            .options("-Xmx64m", "-XX:+ExitOnOutOfMemoryError")
+            .arguments(kind)
+            .process()
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
