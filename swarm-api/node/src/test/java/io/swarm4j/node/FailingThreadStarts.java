@@ -19,9 +19,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
+import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourceHolder;
 
 /**
  * The program of {@link FailingThreadStartsTest}. It lists the places at which three members start
@@ -39,6 +43,9 @@ final class FailingThreadStarts {
   private static final Pattern STARTERS =
       Pattern.compile(
           "(java|jdk|sun)\\..*|.*\\.(FailingThreadStarts|ThreadStarts|SerializingExecutor)");
+
+  private static final ThreadPoolExecutor GRPC_POOL =
+      (ThreadPoolExecutor) SharedResourceHolder.get(GrpcUtil.SHARED_CHANNEL_EXECUTOR);
 
   enum Operation {
     FORMATION,
@@ -111,6 +118,11 @@ final class FailingThreadStarts {
   }
 
   private void beforeStart(Thread thread) {
+    // With idle threads in its pool, gRPC would reach most of its places only by chance. Each start
+    // of a member restores the pool's usual setting.
+    if (place.equals("none") || place.startsWith("grpc-")) {
+      GRPC_POOL.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
+    }
     String method =
         StackWalker.getInstance()
             .walk(

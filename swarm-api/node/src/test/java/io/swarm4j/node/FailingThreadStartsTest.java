@@ -28,7 +28,8 @@ class FailingThreadStartsTest {
       return Stream.of(Operation.values()).map(each -> Arguments.of(each, selected)).toList();
     }
     return List.of(
-        Arguments.of(Operation.FORMATION, ".*(client-workers|FollowerState|tryToStart).* 2"));
+        Arguments.of(
+            Operation.FORMATION, ".*(client-workers|FollowerState|tryToStart).* 2|.*reprocess 3"));
   }
 
   @ParameterizedTest
