@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 
 /**
  * Repeats a read request that has neither succeeded nor failed. If gRPC cannot start a thread for a
- * call, it can lose that call together with its deadline. A manager has only one read request in
- * flight, so all its later reads would wait for ever.
+ * call, it can lose that call together with its deadline. The application's reads share one request
+ * at a time, so all later reads would wait for ever.
  *
  * <p>An earlier attempt may only be slow, so it is not cancelled, and the first outcome counts.
  *
