@@ -166,7 +166,9 @@ class TlsProviderTest {
             Class.forName(provider).asSubclass(Provider.class).getConstructor().newInstance(), 1);
       }
       Set<String> suites = new ConcurrentSkipListSet<>();
-      SECURITY_EVENTS.setLevel(Level.FINE);
+      // These events would make Bouncy Castle validate each RSA key in the JDK's trust store, which
+      // takes longer than the rest of the test.
+      SECURITY_EVENTS.setLevel(provider == null ? Level.FINE : Level.OFF);
       SECURITY_EVENTS.setFilter(
           event -> {
             if (event.getMessage().contains("TLSHandshake")) {
