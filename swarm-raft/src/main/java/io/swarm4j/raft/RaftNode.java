@@ -164,7 +164,7 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
-  /** Tells the replica that the log works again, after this node has replaced a failed one. */
+  /** Notifies the replica that the log works again, after this node has replaced a failed one. */
   void reportResumption() {
     stateMachine.reportTerm(appliedTerm());
   }

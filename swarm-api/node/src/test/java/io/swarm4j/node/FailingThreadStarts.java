@@ -118,8 +118,8 @@ final class FailingThreadStarts {
   }
 
   private void beforeStart(Thread thread) {
-    // With idle threads in its pool, gRPC would reach most of its places only by chance. Each start
-    // of a member restores the pool's usual setting.
+    // Ends the idle threads of gRPC's pool, so that gRPC must start a thread for most tasks. The
+    // setting is applied repeatedly, because each start of a member resets it.
     if (place.equals("none") || place.startsWith("grpc-")) {
       GRPC_POOL.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
     }
