@@ -2,18 +2,12 @@ package io.swarm4j.agent.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.testing.TestJvm;
+import io.swarm4j.testing.DescriptorShortage;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import io.swarm4j.time.internal.MonotonicTime;
-import io.swarm4j.time.internal.Times;
-import java.io.FileInputStream;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
@@ -33,21 +27,8 @@ class GuardWithoutDescriptorsTest {
   @CsvSource({"finish, 0, ended", "finish, 1, ended", "supervise, 0, supervised"})
   void theGuardDoesNotMistakeAnUnreadableProcessForAnEndedOne(
       String step, String free, String result) throws Exception {
-    Process child =
-        TestJvm.of(Application.class)
-            .under(List.of("sh", "-c", "ulimit -n 512 && exec \"$@\"", "sh"))
-            // The JVM would open and close the files of its control group during the shortage.
-            .options("-XX:-UseContainerSupport")
-            .arguments(step, free)
-            .process()
-            .redirectErrorStream(true)
-            .start();
-    try {
-      assertThat(new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-          .contains("the task is " + result);
-    } finally {
-      child.destroyForcibly();
-    }
+    assertThat(DescriptorShortage.outputOf(Application.class, step, free))
+        .contains("the task is " + result);
   }
 
   /** Runs one step of a guard during the shortage, and prints what has become of the task. */
@@ -73,44 +54,20 @@ class GuardWithoutDescriptorsTest {
                     guard.finish();
                     return true;
                   });
-          runDuringShortage(new Thread(finish), Integer.parseInt(args[1]));
+          DescriptorShortage.run(new Thread(finish), Integer.parseInt(args[1]));
           finish.get();
           System.out.println(
               "the task is " + (MarkedProcesses.isAlive(task.toHandle()) ? "running" : "ended"));
         } else {
           guard.started(task.pid());
           Thread supervisor = new Thread(supervision.get(0));
-          runDuringShortage(supervisor, Integer.parseInt(args[1]));
+          DescriptorShortage.run(supervisor, Integer.parseInt(args[1]));
           System.out.println(
               "the task is " + (supervisor.isAlive() && task.isAlive() ? "supervised" : "lost"));
         }
       } finally {
         guard.dismiss();
         task.destroyForcibly();
-      }
-    }
-
-    /**
-     * Leaves only {@code free} descriptors until the thread has ended or waits for its next check.
-     */
-    private static void runDuringShortage(Thread thread, int free) throws Exception {
-      Times.sleep(1); // Loading this class needs a descriptor.
-      Deque<FileInputStream> files = new ArrayDeque<>();
-      try {
-        while (true) {
-          files.push(new FileInputStream("/dev/null"));
-        }
-      } catch (IOException exhausted) {
-        for (int i = 0; i < free; i++) {
-          files.pop().close();
-        }
-      }
-      thread.start();
-      while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
-        Times.sleep(10);
-      }
-      for (FileInputStream file : files) {
-        file.close();
       }
     }
   }
