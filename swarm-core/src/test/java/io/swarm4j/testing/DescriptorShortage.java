@@ -33,6 +33,8 @@ public final class DescriptorShortage {
   /**
    * Starts a thread in the child JVM, and leaves only {@code free} descriptors until the thread has
    * ended or waits for its next attempt.
+   *
+   * @throws IOException if the thread has closed one of the files that cause the shortage
    */
   public static void run(Thread thread, int free) throws IOException, InterruptedException {
     Times.sleep(1); // Loading this class needs a descriptor.

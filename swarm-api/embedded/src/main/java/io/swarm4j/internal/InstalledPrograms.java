@@ -3,6 +3,7 @@ package io.swarm4j.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.internal.Subprocess;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,7 +61,8 @@ public final class InstalledPrograms {
 
   private static String askVersion(Path program) {
     ProcessBuilder command = new ProcessBuilder("" + program, "--version");
-    try (InputStream output = command.redirectErrorStream(true).start().getInputStream()) {
+    try (InputStream output =
+        Subprocess.spawn(command.redirectErrorStream(true)).getInputStream()) {
       String text = new String(output.readAllBytes(), UTF_8).strip();
       Matcher number = VERSION.matcher(text.replace(program.toString(), ""));
       if (!number.find()) {

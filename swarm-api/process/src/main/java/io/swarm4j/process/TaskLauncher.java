@@ -11,6 +11,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.process.ProcFs.MarkedProcess;
 import io.swarm4j.process.internal.TaskExtension;
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -284,9 +285,8 @@ final class TaskLauncher {
     }
     try {
       ProcessBuilder builder = builder(command);
-      return spec().openStdin()
-          ? builder.start()
-          : builder.redirectInput(NULL_DEVICE.toFile()).start();
+      return Subprocess.spawn(
+          spec().openStdin() ? builder : builder.redirectInput(NULL_DEVICE.toFile()));
     } catch (IOException failure) {
       throw new TaskFailure(
           new Reason.StartFailed(command.get(0) + ": " + failure.getMessage()),

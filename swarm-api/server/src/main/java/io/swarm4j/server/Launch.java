@@ -134,9 +134,9 @@ record Launch(
     List<String> command =
         new ArrayList<>(List.of("sh", "-c", "read -r _; exec \"$@\" < /dev/null", "sh", launcher));
     command.addAll(arguments);
-    return new ProcessBuilder(command)
-        .redirectOutput(Redirect.INHERIT)
-        .redirectError(Redirect.INHERIT)
-        .start();
+    return Subprocess.spawn(
+        new ProcessBuilder(command)
+            .redirectOutput(Redirect.INHERIT)
+            .redirectError(Redirect.INHERIT));
   }
 }

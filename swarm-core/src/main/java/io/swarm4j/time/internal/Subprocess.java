@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.model.internal.Durations;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -24,6 +26,10 @@ public final class Subprocess implements AutoCloseable {
   /** The number of bytes that can be written to an empty pipe without blocking. */
   private static final int PIPE_BYTES = 4096;
 
+  /** The JDK needs eleven file descriptors to start a process. The others are a margin. */
+  private static final int START_DESCRIPTORS = 16;
+
+  private static final File NULL_DEVICE = new File("/dev/null");
   private static final int MAX_OUTPUT_BYTES = 256 << 20;
   private static final long MIN_PAUSE_NANOS = 100_000;
   private static final long MAX_PAUSE_NANOS = 10_000_000;
@@ -49,7 +55,42 @@ public final class Subprocess implements AutoCloseable {
    * @throws IOException if the program does not exist or cannot be executed
    */
   public static Subprocess start(ProcessBuilder command) throws IOException {
-    return new Subprocess(command.start(), "'" + String.join(" ", command.command()) + "'");
+    return new Subprocess(spawn(command), "'" + String.join(" ", command.command()) + "'");
+  }
+
+  /**
+   * Starts a process as {@link ProcessBuilder#start} does, unless the JVM is about to run out of
+   * file descriptors. Code that runs in a node must start its processes through this class.
+   *
+   * <p>If OpenJDK 17 or 25 cannot create the pipes of a process, it closes descriptors whose
+   * numbers it reads from uninitialized memory. Those can belong to the replicated log or to a
+   * lock. The check makes that failure unlikely, but another thread can still take the descriptors
+   * after it.
+   *
+   * @throws IOException if too few descriptors are free, or the program cannot be executed
+   */
+  public static Process spawn(ProcessBuilder command) throws IOException {
+    if (NULL_DEVICE.canRead()) {
+      try {
+        checkFreeDescriptors(START_DESCRIPTORS);
+      } catch (IOException shortage) {
+        throw new IOException(
+            "no process can be started, because fewer than "
+                + START_DESCRIPTORS
+                + " file descriptors are free; raise the limit of open files: "
+                + shortage.getMessage(),
+            shortage);
+      }
+    }
+    return command.start();
+  }
+
+  private static void checkFreeDescriptors(int count) throws IOException {
+    if (count > 0) {
+      try (InputStream unused = new FileInputStream(NULL_DEVICE)) {
+        checkFreeDescriptors(count - 1);
+      }
+    }
   }
 
   /**

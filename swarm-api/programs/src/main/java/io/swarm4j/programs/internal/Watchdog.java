@@ -1,6 +1,7 @@
 package io.swarm4j.programs.internal;
 
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -76,10 +77,10 @@ final class Watchdog implements AutoCloseable {
     folders.forEach(folder -> words.add(folder.toAbsolutePath().toString()));
     try {
       shell =
-          new ProcessBuilder(words)
-              .redirectOutput(Redirect.DISCARD)
-              .redirectError(Redirect.DISCARD)
-              .start();
+          Subprocess.spawn(
+              new ProcessBuilder(words)
+                  .redirectOutput(Redirect.DISCARD)
+                  .redirectError(Redirect.DISCARD));
     } catch (IOException failure) {
       throw new UnavailableException(
           "programs need /bin/sh, which Linux and macOS provide, but it cannot be started: "

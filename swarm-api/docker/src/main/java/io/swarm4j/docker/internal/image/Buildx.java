@@ -146,7 +146,7 @@ record Buildx(List<String> program, EngineAddress engine) {
   /** Runs a command with its output in a file, because reading a pipe cannot be interrupted. */
   private static int run(ProcessBuilder command, Path log, Consumer<String> output)
       throws IOException, InterruptedException {
-    Process process = command.redirectOutput(log.toFile()).start();
+    Process process = Subprocess.spawn(command.redirectOutput(log.toFile()));
     try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(Files.newInputStream(log), UTF_8))) {
       process.getOutputStream().close();

@@ -6,6 +6,7 @@ import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.time.internal.Subprocess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.time.Duration;
@@ -157,7 +158,7 @@ final class KernelMonitor implements AutoCloseable {
     }
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().put("LC_ALL", "C");
-    Process child = builder.start();
+    Process child = Subprocess.spawn(builder);
     process = child;
     loop.schedule(STARTUP, () -> started(child));
     return child;
