@@ -1,7 +1,9 @@
 package io.swarm4j.process;
 
+import io.swarm4j.agent.internal.MarkedProcesses;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -11,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -50,42 +51,62 @@ final class ProcFs {
   /**
    * Returns all processes of this machine.
    *
-   * @param marks whether to also read each process's task marker, which is slower
+   * @throws IOException if this JVM lacks a file descriptor, so that the list would be incomplete
    */
-  static List<MarkedProcess> processes(boolean marks) {
+  static List<MarkedProcess> processes() throws IOException {
     return all(
         (pid, fields) ->
             new MarkedProcess(
                 pid,
                 Long.parseLong(fields[PARENT]),
                 Long.parseLong(fields[SESSION]),
-                marks ? mark(pid) : "",
-                marks ? residentSetLimit("" + pid).split(" ", 2)[0] : ""));
+                markIn(MarkedProcesses.readOrThrow(pid, "environ")),
+                residentSetLimitIn(MarkedProcesses.readOrThrow(pid, "limits")).split(" ", 2)[0]));
   }
 
-  /** Returns the CPU time that each process of this machine has used. */
+  /** Returns the CPU time that each process has used, or an empty list if that is unknown. */
   static List<Accounted> accounts() {
-    return all(
-        (pid, fields) ->
-            new Accounted(
-                pid,
-                Long.parseLong(fields[PARENT]),
-                Long.parseLong(fields[SESSION]),
-                NANOS_PER_TICK
-                    * CPU_TICKS.stream().mapToLong(at -> Long.parseLong(fields[at])).sum()));
-  }
-
-  private static <T> List<T> all(BiFunction<Long, String[], T> reader) {
-    List<T> found = new ArrayList<>();
-    try (DirectoryStream<Path> each = Files.newDirectoryStream(PROC, "[0-9]*")) {
-      for (Path entry : each) {
-        long pid = Long.parseLong(entry.getFileName().toString());
-        stat(pid).ifPresent(fields -> found.add(reader.apply(pid, fields)));
-      }
-    } catch (IOException notLinux) {
+    try {
+      return all(
+          (pid, fields) ->
+              new Accounted(
+                  pid,
+                  Long.parseLong(fields[PARENT]),
+                  Long.parseLong(fields[SESSION]),
+                  NANOS_PER_TICK
+                      * CPU_TICKS.stream().mapToLong(at -> Long.parseLong(fields[at])).sum()));
+    } catch (IOException unknown) {
       return List.of();
     }
+  }
+
+  private interface ProcessReader<T> {
+    T read(long pid, String[] statFields) throws IOException;
+  }
+
+  private static <T> List<T> all(ProcessReader<T> reader) throws IOException {
+    List<T> found = new ArrayList<>();
+    for (long pid : pids()) {
+      Optional<String[]> fields = statFields(MarkedProcesses.readOrThrow(pid, "stat"));
+      if (fields.isPresent()) {
+        found.add(reader.read(pid, fields.get()));
+      }
+    }
     return found;
+  }
+
+  private static List<Long> pids() throws IOException {
+    try {
+      return MarkedProcesses.allPids();
+    } catch (IOException failure) {
+      // Only this call tells a sandbox that hides the processes from a lack of descriptors.
+      try {
+        Files.newDirectoryStream(PROC).close();
+      } catch (AccessDeniedException hidden) {
+        return List.of();
+      }
+      throw failure;
+    }
   }
 
   /**
@@ -94,7 +115,7 @@ final class ProcFs {
    * even after a reboot.
    */
   static Optional<String> start(long pid) {
-    Optional<String[]> stat = stat(pid);
+    Optional<String[]> stat = statFields(read(PROC.resolve(pid + "/stat")));
     if (stat.isPresent()) {
       return Optional.of(
           read(PROC.resolve("sys/kernel/random/boot_id")).strip() + "/" + stat.get()[START_TICKS]);
@@ -117,7 +138,11 @@ final class ProcFs {
    * empty string if they are unknown.
    */
   static String residentSetLimit(String pid) {
-    Matcher line = RESIDENT_SET.matcher(read(PROC.resolve(pid).resolve("limits")));
+    return residentSetLimitIn(read(PROC.resolve(pid).resolve("limits")));
+  }
+
+  private static String residentSetLimitIn(String limits) {
+    Matcher line = RESIDENT_SET.matcher(limits);
     return line.find() ? line.group(1) + " " + line.group(2) : "";
   }
 
@@ -194,8 +219,7 @@ final class ProcFs {
    * Returns the fields of {@code /proc/<pid>/stat} that follow the command name, starting with the
    * state. Returns an empty optional if the process has exited.
    */
-  private static Optional<String[]> stat(long pid) {
-    String text = read(PROC.resolve(pid + "/stat"));
+  private static Optional<String[]> statFields(String text) {
     // The command name may contain any character, including parentheses.
     int name = text.lastIndexOf(") ");
     if (name < 0) {
@@ -208,8 +232,8 @@ final class ProcFs {
     return dead && Integer.parseInt(fields[THREADS]) <= 1 ? Optional.empty() : Optional.of(fields);
   }
 
-  private static String mark(long pid) {
-    for (String variable : read(PROC.resolve(pid + "/environ")).split("\0")) {
+  private static String markIn(String environment) {
+    for (String variable : environment.split("\0")) {
       if (variable.startsWith(MARK)) {
         return variable.substring(MARK.length());
       }

@@ -3,6 +3,7 @@ package io.swarm4j.process;
 import io.swarm4j.process.ProcFs.MarkedProcess;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,11 +32,13 @@ import org.slf4j.LoggerFactory;
  * LimitMark}). On a system without {@code /proc}, only the process group and the descendants of the
  * main process are found.
  *
- * <p>This class is thread-safe, and its methods block.
+ * <p>This class is thread-safe, and its methods block. While the JVM has no free file descriptor,
+ * they wait for one, because no process can be found or signalled without it.
  */
 final class ProcessTree {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessTree.class);
   private static final long KILL_SECONDS = 5;
+  private static final long SCAN_RETRY_MILLIS = 100;
   private static final int MAX_ROUNDS = 24;
   private static final int MAX_FREEZE_ROUNDS = 200;
 
@@ -60,29 +63,36 @@ final class ProcessTree {
    * its descendants instead.
    */
   void signal(Process leader, String signal) {
+    if (trySignal(leader, signal) || !leader.isAlive()) {
+      return;
+    }
+    // The search outlasts a lack of file descriptors, so a second attempt may succeed.
+    List<ProcessHandle> family = family(leader);
+    if (leader.isAlive() && !trySignal(leader, signal)) {
+      LOG.debug(
+          "signal={} cannot be sent to pid={}; terminating the process instead",
+          signal,
+          leader.pid());
+      family.forEach(ProcessHandle::destroy);
+    }
+  }
+
+  private static boolean trySignal(Process leader, String signal) {
     String pid = Long.toString(leader.pid());
     String script = "kill -s \"$1\" -- \"-$2\" 2>/dev/null || kill -s \"$1\" \"$2\"";
     try {
       ProcessBuilder kill =
           new ProcessBuilder("sh", "-c", script, "sh", signalName(signal), pid)
               .redirectErrorStream(true);
-      if (Subprocess.run(kill, "", Duration.ofSeconds(KILL_SECONDS)).exitCode() != 0) {
-        end(leader, signal);
-      }
+      return Subprocess.run(kill, "", Duration.ofSeconds(KILL_SECONDS)).exitCode() == 0;
     } catch (IOException noShell) {
-      end(leader, signal);
+      return false;
     }
   }
 
-  private static void end(Process leader, String signal) {
-    if (leader.isAlive()) {
-      LOG.debug(
-          "signal={} cannot be sent to pid={}; terminating the process instead",
-          signal,
-          leader.pid());
-      leader.descendants().forEach(ProcessHandle::destroy);
-      leader.destroy();
-    }
+  /** Returns a process, its descendants, and the members of the sessions that they lead. */
+  List<ProcessHandle> family(Process leader) {
+    return handles(members(leader, other -> false));
   }
 
   /** Returns the name of a signal in upper case and without the prefix {@code SIG}. */
@@ -140,14 +150,17 @@ final class ProcessTree {
 
   /** Returns the pids of all processes of a task, with each parent before its children. */
   List<Long> members(Process leader, String mark) {
+    return members(leader, ofTask(leader.pid(), mark));
+  }
+
+  private List<Long> members(Process leader, Predicate<MarkedProcess> others) {
     List<MarkedProcess> all = scan();
     if (all.isEmpty()) {
       return Stream.concat(Stream.of(leader.toHandle()), leader.descendants())
           .map(ProcessHandle::pid)
           .toList();
     }
-    return withDescendants(
-        all, ofTask(leader.pid(), mark).or(it -> it.pid() == leader.pid() && leader.isAlive()));
+    return withDescendants(all, others.or(it -> it.pid() == leader.pid() && leader.isAlive()));
   }
 
   private static Predicate<MarkedProcess> ofTask(long leader, String mark) {
@@ -259,13 +272,31 @@ final class ProcessTree {
   /**
    * Returns all processes of this machine from a scan that began after this call. Concurrent
    * callers share one scan.
+   *
+   * @throws UncheckedIOException if the thread is interrupted while it waits for a file descriptor
    */
   private List<MarkedProcess> scan() {
     long mine = scanRequests.incrementAndGet();
     synchronized (scanning) {
-      if (scannedFor < mine) {
-        scannedFor = scanRequests.get();
-        scanned = new ArrayList<>(ProcFs.processes(true));
+      for (boolean first = true; scannedFor < mine; first = false) {
+        try {
+          long requests = scanRequests.get();
+          scanned = ProcFs.processes();
+          scannedFor = requests;
+        } catch (IOException shortage) {
+          if (first) {
+            LOG.warn(
+                "the processes of a task cannot be found or stopped until a file descriptor is free;"
+                    + " raise the limit of open files: {}",
+                shortage.getMessage());
+          }
+          try {
+            scanning.wait(SCAN_RETRY_MILLIS);
+          } catch (InterruptedException stop) {
+            Thread.currentThread().interrupt();
+            throw new UncheckedIOException(shortage);
+          }
+        }
       }
       return scanned;
     }

@@ -7,6 +7,7 @@ import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.ProbeOutput;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -72,7 +73,7 @@ final class SideProcess {
       streams.stderr().flush();
       return NOT_FOUND;
     }
-    Process process = builder.get().start();
+    Process process = Subprocess.spawn(builder.get());
     if (!leader.isAlive()) {
       // The task's main process has already exited, so the new process is ended here. The task's
       // cleanup may have run before the new process existed, and would then have missed it.
@@ -102,9 +103,9 @@ final class SideProcess {
   private void end(Process process) {
     // The descendants are killed separately, because a command on a terminal runs in another
     // session.
-    List<ProcessHandle> below = process.descendants().toList();
+    List<ProcessHandle> family = tree.family(process);
     tree.signal(process, "KILL");
-    below.forEach(ProcessHandle::destroyForcibly);
+    family.forEach(ProcessHandle::destroyForcibly);
   }
 
   /** Runs a command as a health probe, which succeeds if the command exits with code 0. */

@@ -17,12 +17,12 @@ final class Leftovers {
   }
 
   /** Returns the processes that were started by an open runtime. */
-  static List<String> processesOf(ProcessRuntime runtime) {
+  static List<String> processesOf(ProcessRuntime runtime) throws IOException {
     return marked(runtime.identity());
   }
 
-  private static List<String> marked(String identity) {
-    return ProcFs.processes(true).stream()
+  private static List<String> marked(String identity) throws IOException {
+    return ProcFs.processes().stream()
         .filter(process -> process.mark().startsWith(identity + "."))
         .map(Object::toString)
         .toList();

@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The processes of one task on Linux, which are recognized by a text in one of their files in
@@ -78,22 +79,31 @@ public record MarkedProcesses(String file, String mark, String variable, String 
   }
 
   private List<Long> find() throws IOException {
+    List<Long> found = new ArrayList<>();
+    for (long pid : allPids()) {
+      if (hasMark(pid) && hasThread(pid)) {
+        found.add(pid);
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Returns the ids of all processes, or an empty list on a system without {@code /proc}.
+   *
+   * @throws IOException if this JVM lacks a file descriptor, or may not list the processes
+   */
+  public static List<Long> allPids() throws IOException {
     // ProcessHandle.allProcesses silently omits processes while this JVM lacks file descriptors.
     File proc = new File("/proc");
     String[] names = proc.isDirectory() ? proc.list() : new String[0];
     if (names == null) {
       throw new IOException("the processes cannot be listed");
     }
-    List<Long> found = new ArrayList<>();
-    for (String name : names) {
-      if (Character.isDigit(name.charAt(0))) {
-        long pid = Long.parseLong(name);
-        if (hasMark(pid) && hasThread(pid)) {
-          found.add(pid);
-        }
-      }
-    }
-    return found;
+    return Stream.of(names)
+        .filter(name -> Character.isDigit(name.charAt(0)))
+        .map(Long::valueOf)
+        .toList();
   }
 
   /**
@@ -157,7 +167,7 @@ public record MarkedProcesses(String file, String mark, String variable, String 
    *
    * @throws IOException if this JVM lacks a file descriptor
    */
-  private static String readOrThrow(long pid, String name) throws IOException {
+  public static String readOrThrow(long pid, String name) throws IOException {
     try {
       return Files.readString(Path.of("/proc/" + pid, name), StandardCharsets.ISO_8859_1);
     } catch (NoSuchFileException | AccessDeniedException gone) {
