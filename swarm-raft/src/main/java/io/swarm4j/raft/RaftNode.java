@@ -23,7 +23,6 @@ import io.swarm4j.raft.internal.ratis.QuorumCheck;
 import io.swarm4j.raft.internal.ratis.RatisDisk;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
 import io.swarm4j.raft.internal.ratis.RatisInternals;
-import io.swarm4j.raft.internal.ratis.ReadRetries;
 import io.swarm4j.raft.internal.ratis.RoleThreads;
 import io.swarm4j.raft.internal.ratis.SharedThreads;
 import io.swarm4j.raft.internal.ratis.Shortages;
@@ -106,7 +105,6 @@ final class RaftNode implements AutoCloseable {
   private volatile @Nullable Division division;
   private @Nullable RoleThreads roleThreads;
   private volatile @Nullable QuorumCheck quorum;
-  private volatile @Nullable ReadRetries readRetries;
   private volatile @Nullable ThreadWatch threadWatch;
   private final AtomicReference<@Nullable UnavailableException> lost = new AtomicReference<>();
   private volatile @Nullable Loop retries;
@@ -223,7 +221,6 @@ final class RaftNode implements AutoCloseable {
       BlockingWork reads =
           new BlockingWork(options.time(), "swarm-raft-" + options.id() + "-reads", watching);
       addCleanup(reads::finish);
-      readRetries = new ReadRetries(reads, watching);
       quorum = new QuorumCheck(own, appenders, reads, watching);
       division = own;
       known.begin(own::lastCommitted);
@@ -541,14 +538,12 @@ final class RaftNode implements AutoCloseable {
    */
   CompletionStage<@Nullable Void> read() {
     QuorumCheck check = quorum;
-    ReadRetries retrying = readRetries;
-    if (check == null || retrying == null) {
+    if (check == null) {
       return CompletableFuture.failedFuture(notStarted());
     }
     long term = appliedTerm();
     QuorumCheck.Round round = check.begin();
-    return retrying
-        .send(() -> submit(Message.EMPTY, RaftClientRequest.readRequestType()))
+    return submit(Message.EMPTY, RaftClientRequest.readRequestType())
         .whenComplete(
             (reply, failure) ->
                 lagging =

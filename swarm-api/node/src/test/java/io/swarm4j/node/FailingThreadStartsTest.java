@@ -29,7 +29,8 @@ class FailingThreadStartsTest {
     }
     return List.of(
         Arguments.of(
-            Operation.FORMATION, ".*(client-workers|FollowerState|tryToStart).* 2|.*reprocess 3"));
+            Operation.FORMATION,
+            ".*(client-workers|FollowerState|tryToStart).* 2|.*reprocess 3|.*onReady 1"));
   }
 
   @ParameterizedTest

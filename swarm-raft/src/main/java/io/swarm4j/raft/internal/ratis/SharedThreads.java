@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>gRPC never shuts down its default executor, because each TLS connection to a server takes a
  * reference that is never returned. This class lets the idle threads of that executor end at once.
+ * While the executor is in use, its tasks {@linkplain WaitingTasks wait} if no thread can be
+ * started.
  */
 public final class SharedThreads {
   private static final Logger LOG = LoggerFactory.getLogger(SharedThreads.class);
@@ -35,6 +37,7 @@ public final class SharedThreads {
   private static int users;
   private static @Nullable Fields fields;
   private static @Nullable ThreadPoolExecutor grpcExecutor;
+  private static volatile @Nullable WaitingTasks grpcTasks;
 
   private record Fields(Field timers, Field value, Field batches) {}
 
@@ -58,6 +61,11 @@ public final class SharedThreads {
             instanceof ThreadPoolExecutor pool) {
       grpcExecutor = pool;
     }
+    // The pool is reconfigured only once, even if several class loaders share it.
+    if (grpcExecutor != null
+        && grpcExecutor.getRejectedExecutionHandler() instanceof ThreadPoolExecutor.AbortPolicy) {
+      grpcTasks = new WaitingTasks(grpcExecutor);
+    }
     return use();
   }
 
@@ -70,10 +78,15 @@ public final class SharedThreads {
   }
 
   /**
-   * Starts the thread of Netty's global executor, if Netty has tried that in vain. Netty never
-   * tries again, and each later shutdown of an event loop in this JVM would wait for its timeout.
+   * Starts the threads that gRPC's executor and Netty's global executor have tried to start in
+   * vain. Netty never tries again, and each later shutdown of an event loop in this JVM would wait
+   * for its timeout.
    */
   static void startMissing() {
+    WaitingTasks tasks = grpcTasks;
+    if (tasks != null) {
+      tasks.retry();
+    }
     try {
       if (RatisInternals.resolve().threadOfNetty.get(GlobalEventExecutor.INSTANCE)
               instanceof Thread thread
@@ -88,6 +101,11 @@ public final class SharedThreads {
   private static synchronized void release() {
     if (--users > 0) {
       return;
+    }
+    WaitingTasks tasks = grpcTasks;
+    grpcTasks = null;
+    if (tasks != null) {
+      tasks.close();
     }
     setKeepAlive(1);
     cancelTimers();
