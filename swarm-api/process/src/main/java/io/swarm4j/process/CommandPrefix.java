@@ -79,6 +79,9 @@ final class CommandPrefix {
     List<String> known = reset;
     if (known == null) {
       known = RESETS.stream().filter(CommandPrefix::works).findFirst().orElse(List.of());
+      if (known.isEmpty() && !works(List.of())) {
+        return known; // No process can be started at the moment, so the next start checks again.
+      }
       reset = known;
       if (known.isEmpty()) {
         LOG.warn(

@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -32,6 +33,23 @@ class SignalsWithoutDescriptorsTest {
   void theSignalArrivesWhenDescriptorsAreFreeAgain(String step, String result) throws IOException {
     assertThat(DescriptorShortage.outputOf(Application.class, step).lines())
         .containsAll(Application.FREE.stream().map(free -> free + " free: " + result).toList());
+  }
+
+  @Test
+  void aShortageIsNotMistakenForAMachineThatCannotResetSignals() throws IOException {
+    assertThat(DescriptorShortage.outputOf(FirstStart.class).lines()).containsExactly("done");
+  }
+
+  /** Builds the first command of a runtime during a shortage. */
+  static final class FirstStart {
+    private FirstStart() {}
+
+    public static void main(String[] args) throws Exception {
+      CommandPrefix.works(new CommandPrefix().words("loads the classes"));
+      CommandPrefix prefix = new CommandPrefix();
+      DescriptorShortage.run(new Thread(() -> prefix.words("task")), 0);
+      System.out.println("done");
+    }
   }
 
   /** Ends one task during each shortage, and prints what has become of its two processes. */
