@@ -42,7 +42,7 @@ final class FailingThreadStarts {
   /** The classes that start threads on behalf of their callers. */
   private static final Pattern STARTERS =
       Pattern.compile(
-          "(java|jdk|sun)\\..*|.*\\.(FailingThreadStarts|ThreadStarts|WaitingTasks|SerializingExecutor)");
+          "(java|jdk|sun)\\..*|.*\\.(FailingThreadStarts|ThreadStarts|GrpcTaskQueue|SerializingExecutor)");
 
   private static final ThreadPoolExecutor GRPC_POOL =
       (ThreadPoolExecutor) SharedResourceHolder.get(GrpcUtil.SHARED_CHANNEL_EXECUTOR);

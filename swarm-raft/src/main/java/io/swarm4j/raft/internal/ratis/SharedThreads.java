@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>gRPC never shuts down its default executor, because each TLS connection to a server takes a
  * reference that is never returned. This class lets the idle threads of that executor end at once.
- * While the executor is in use, its tasks {@linkplain WaitingTasks wait} if no thread can be
+ * While the executor is in use, its tasks {@linkplain GrpcTaskQueue wait} if no thread can be
  * started.
  */
 public final class SharedThreads {
@@ -37,7 +37,7 @@ public final class SharedThreads {
   private static int users;
   private static @Nullable Fields fields;
   private static @Nullable ThreadPoolExecutor grpcExecutor;
-  private static volatile @Nullable WaitingTasks grpcTasks;
+  private static volatile @Nullable GrpcTaskQueue grpcTasks;
 
   private record Fields(Field timers, Field value, Field batches) {}
 
@@ -64,7 +64,7 @@ public final class SharedThreads {
     // The pool is reconfigured only once, even if several class loaders share it.
     if (grpcExecutor != null
         && grpcExecutor.getRejectedExecutionHandler() instanceof ThreadPoolExecutor.AbortPolicy) {
-      grpcTasks = new WaitingTasks(grpcExecutor);
+      grpcTasks = new GrpcTaskQueue(grpcExecutor);
     }
     return use();
   }
@@ -83,7 +83,7 @@ public final class SharedThreads {
    * for its timeout.
    */
   static void startMissing() {
-    WaitingTasks tasks = grpcTasks;
+    GrpcTaskQueue tasks = grpcTasks;
     if (tasks != null) {
       tasks.retry();
     }
@@ -102,7 +102,7 @@ public final class SharedThreads {
     if (--users > 0) {
       return;
     }
-    WaitingTasks tasks = grpcTasks;
+    GrpcTaskQueue tasks = grpcTasks;
     grpcTasks = null;
     if (tasks != null) {
       tasks.close();

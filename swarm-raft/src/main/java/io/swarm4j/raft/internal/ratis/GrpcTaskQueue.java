@@ -18,13 +18,13 @@ import java.util.concurrent.ThreadPoolExecutor;
  *
  * <p>This class is thread-safe. The thread factory serves only the thread that holds its lock.
  */
-final class WaitingTasks implements AutoCloseable {
+final class GrpcTaskQueue implements AutoCloseable {
   private final ThreadPoolExecutor pool;
   private final ThreadFactory formerFactory;
   private final RejectedExecutionHandler formerHandler;
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
-  WaitingTasks(ThreadPoolExecutor pool) {
+  GrpcTaskQueue(ThreadPoolExecutor pool) {
     this.pool = pool;
     formerFactory = pool.getThreadFactory();
     formerHandler = pool.getRejectedExecutionHandler();

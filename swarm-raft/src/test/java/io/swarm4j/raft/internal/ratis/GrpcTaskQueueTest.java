@@ -12,13 +12,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class WaitingTasksTest {
+class GrpcTaskQueueTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private volatile boolean shortage;
   private final ThreadPoolExecutor pool =
       (ThreadPoolExecutor) Executors.newCachedThreadPool(this::newThread);
-  private final WaitingTasks tasks = new WaitingTasks(pool);
+  private final GrpcTaskQueue tasks = new GrpcTaskQueue(pool);
   private final CyclicBarrier pair = new CyclicBarrier(2);
 
   private Thread newThread(Runnable work) {
@@ -62,7 +62,7 @@ class WaitingTasksTest {
   }
 
   @Test
-  void anExistingThreadRunsTheWaitingTasksDuringTheShortage() throws Exception {
+  void anExistingThreadRunsTheGrpcTaskQueueDuringTheShortage() throws Exception {
     Future<?> busy = submitHalfOfPair();
     shortage = true;
     Future<?> waiting = pool.submit(() -> {});
