@@ -187,9 +187,15 @@ final class RaftSnapshots implements AutoCloseable {
   }
 
   /** Rescans the snapshot directory after a snapshot from the leader has been installed. */
-  void reopen() throws IOException {
+  void rescan() throws IOException {
+    if (storage.loadLatestSnapshot() == null) {
+      throw new IOException("the snapshot from the leader cannot be read from " + folder());
+    }
+  }
+
+  /** Syncs the renaming with which Ratis has installed a snapshot from the leader. */
+  void syncInstalled() throws IOException {
     DirectorySync.sync(folder().resolveSibling("."));
-    storage.loadLatestSnapshot();
   }
 
   StateMachineStorage storage() {

@@ -147,10 +147,13 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public void reinitialize() throws IOException {
+    // Even a halted state machine must report the new snapshot. Ratis would otherwise wait for the
+    // entries that it has just deleted, and never close. If the rescan throws, Ratis closes itself.
+    snapshots.rescan();
     var unused =
         apply(
             () -> {
-              snapshots.reopen();
+              snapshots.syncInstalled();
               load();
               return ACCEPTED;
             });

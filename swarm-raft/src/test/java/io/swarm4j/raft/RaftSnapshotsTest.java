@@ -166,7 +166,7 @@ class RaftSnapshotsTest {
       Files.createFile(snapshots.folder().resolve("snapshot.1_7"));
       assertThat(snapshots.storage().getLatestSnapshot()).isNull();
 
-      snapshots.reopen();
+      snapshots.rescan();
 
       assertThat(snapshots.newestIndex()).isEqualTo(7);
     }

@@ -34,7 +34,7 @@ class FailingWritesTest {
         Arguments.of(Operation.ELECTION_AND_RESTART, "write .*raft-meta.tmp 1"),
         Arguments.of(
             Operation.RECEIVED_SNAPSHOT,
-            "(write .*raft-meta.conf.tmp|rename .*log_inprogress_#) 1"),
+            "(write .*raft-meta.conf.tmp|rename .*log_inprogress_#) 1|sync m0/raft/# 2"),
         Arguments.of(Operation.CHANGE_OF_VOTERS, "write .*raft-meta.conf.tmp [47]"));
   }
 
