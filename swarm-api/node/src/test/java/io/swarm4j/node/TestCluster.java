@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -44,12 +43,13 @@ public final class TestCluster implements AutoCloseable {
    */
   public static List<String> freeAddresses(int count) {
     List<String> found = new ArrayList<>();
-    int port = ThreadLocalRandom.current().nextInt(10_000, 19_000);
-    for (; found.size() < count; port += 3) {
+    while (found.size() < count) {
+      int port = PortRange.next();
       if (isFree(port) && isFree(port + 1)) {
         found.add("127.0.0.1:" + port);
       }
     }
+    found.sort(null);
     return found;
   }
 
