@@ -90,7 +90,7 @@ public final class ProcessRuntime implements Runtime {
   private final NodeDescription description;
   private final boolean canGuard;
   private final CommandPrefix freshStart = new CommandPrefix();
-  private final ProcessTree tree = new ProcessTree();
+  private final ProcessTree tree;
   private final AtomicBoolean warned = new AtomicBoolean();
   private final Loop loop;
   private final BlockingWork work;
@@ -101,6 +101,7 @@ public final class ProcessRuntime implements Runtime {
   private ProcessRuntime(Builder builder, DataDirectory data) {
     this.data = data;
     this.time = builder.time;
+    this.tree = new ProcessTree(time);
     this.images = builder.extension == null ? builder.images : builder.images.withoutDirect();
     this.extension = builder.extension;
     this.callbacks = Collections.unmodifiableMap(new TreeMap<>(builder.callbacks));

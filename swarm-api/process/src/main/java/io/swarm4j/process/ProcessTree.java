@@ -1,6 +1,9 @@
 package io.swarm4j.process;
 
 import io.swarm4j.process.ProcFs.MarkedProcess;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.time.internal.RealThread;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class ProcessTree {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessTree.class);
   private static final long KILL_SECONDS = 5;
-  private static final long SCAN_RETRY_MILLIS = 100;
+  private static final Duration SCAN_RETRY = Duration.ofMillis(100);
   private static final int MAX_ROUNDS = 24;
   private static final int MAX_FREEZE_ROUNDS = 200;
 
@@ -52,10 +55,15 @@ final class ProcessTree {
 
   private static final String OTHER_USER = "; they may belong to another user";
 
+  private final Time time;
   private final AtomicLong scanRequests = new AtomicLong();
   private final Object scanning = new Object();
   private long scannedFor;
   private List<MarkedProcess> scanned = List.of();
+
+  ProcessTree(Time time) {
+    this.time = time;
+  }
 
   /**
    * Sends a signal, such as {@code TERM}, to the process group of {@code leader}, or to that
@@ -290,10 +298,8 @@ final class ProcessTree {
                     + " raise the limit of open files: {}",
                 shortage.getMessage());
           }
-          try {
-            scanning.wait(SCAN_RETRY_MILLIS);
-          } catch (InterruptedException stop) {
-            Thread.currentThread().interrupt();
+          RealThread.sleepUntil(time, MonotonicTime.now(time).plus(SCAN_RETRY));
+          if (Thread.currentThread().isInterrupted()) {
             throw new UncheckedIOException(shortage);
           }
         }

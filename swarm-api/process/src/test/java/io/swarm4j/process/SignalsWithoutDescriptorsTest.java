@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.agent.internal.MarkedProcesses;
 import io.swarm4j.process.ProcFs.MarkedProcess;
 import io.swarm4j.testing.DescriptorShortage;
+import io.swarm4j.time.RealTime;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.time.internal.RealThread;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -74,7 +78,10 @@ class SignalsWithoutDescriptorsTest {
       long pid = Long.parseLong(leader.inputReader(StandardCharsets.UTF_8).readLine());
       ProcessHandle detached = ProcessHandle.of(pid).orElseThrow();
       try {
-        ProcessTree tree = new ProcessTree();
+        Time time = new RealTime();
+        RealThread.sleepUntil(
+            time, MonotonicTime.now(time)); // Loading these classes needs a descriptor.
+        ProcessTree tree = new ProcessTree(time);
         FutureTask<Boolean> ending =
             new FutureTask<>(
                 () -> {
