@@ -100,12 +100,11 @@ final class ProcFs {
       return MarkedProcesses.allPids();
     } catch (IOException failure) {
       // Only this call tells a sandbox that hides the processes from a lack of descriptors.
-      try {
-        Files.newDirectoryStream(PROC).close();
+      try (DirectoryStream<Path> unused = Files.newDirectoryStream(PROC)) {
+        throw failure;
       } catch (AccessDeniedException hidden) {
         return List.of();
       }
-      throw failure;
     }
   }
 
