@@ -99,7 +99,7 @@ final class ProcFs {
     try {
       return MarkedProcesses.allPids();
     } catch (IOException failure) {
-      // Only this call tells a sandbox that hides the processes from a lack of descriptors.
+      // Unlike File.list, a directory stream reports whether access to /proc is denied.
       try (DirectoryStream<Path> unused = Files.newDirectoryStream(PROC)) {
         throw failure;
       } catch (AccessDeniedException hidden) {
