@@ -170,7 +170,8 @@ public final class ManagerGroup {
       List<String> founders) {
     HostPort address = address(settings, memory);
     AddressBook addresses = new AddressBook();
-    MisplacedPeers misplaced = new MisplacedPeers(own.credentials().identity().cluster());
+    MisplacedPeers misplaced =
+        new MisplacedPeers(own.credentials().identity().cluster(), settings.time());
     memory
         .peers()
         .forEach(

@@ -5,6 +5,8 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.State;
+import io.swarm4j.time.Time;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,29 +20,46 @@ import java.util.Map;
  * context keeps it reachable.
  */
 final class MisplacedPeers {
+  /** Netty's default limit for a TLS handshake, which the Raft connections use. */
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+
   private final ClusterId swarm;
+  private final Time time;
+  private final Map<NodeId, Long> movedAtNanos = new LinkedHashMap<>();
   private final Map<NodeId, String> addresses = new LinkedHashMap<>();
   private final Map<NodeId, Mismatch> current = new LinkedHashMap<>();
   private final List<Mismatch> unreported = new ArrayList<>();
 
   private record Mismatch(NodeId wanted, String address, NodeIdentity found) {}
 
-  MisplacedPeers(ClusterId swarm) {
+  MisplacedPeers(ClusterId swarm, Time time) {
     this.swarm = swarm;
+    this.time = time;
   }
 
   /** Records the address at which the manager is called from now on. */
   synchronized void expectAt(NodeId manager, String address) {
-    if (!address.equals(addresses.put(manager, address))) {
+    String former = addresses.put(manager, address);
+    if (former != null && !former.equals(address)) {
+      movedAtNanos.put(manager, time.nanoTime());
       current.remove(manager);
     }
   }
 
-  /** Records which node has answered a call to the manager {@code wanted}. */
+  /**
+   * Records which node has answered a call to the manager {@code wanted}. A wrong answer is ignored
+   * shortly after the manager's address has changed. TLS does not reveal the address of a
+   * handshake, so that answer may still come from the former address. Raft keeps reconnecting, so a
+   * wrong node at the new address is recorded later.
+   */
   synchronized void answered(NodeId wanted, NodeIdentity found) {
     String address = addresses.get(wanted);
     if (address == null || found.node().equals(wanted)) {
       current.remove(wanted);
+      return;
+    }
+    Long moved = movedAtNanos.get(wanted);
+    if (moved != null && time.nanoTime() - moved < HANDSHAKE_TIMEOUT.toNanos()) {
       return;
     }
     Mismatch mismatch = new Mismatch(wanted, address, found);
