@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,17 @@ class FailingWritesTest {
   @MethodSource("operationsAndCalls")
   void managerKeepsItsVotersAndConfirmedWrites(
       Operation operation, String calls, @TempDir Path root) throws Exception {
+    assertPasses(
+        FailingWrites.class, root, "-Xmx2g", "-Doperation=" + operation, "-Dcalls=" + calls);
+  }
+
+  @Test
+  void managerReportsADiskThatKeepsFailingWhileItReceivesASnapshot(@TempDir Path root)
+      throws Exception {
+    assertPasses(DiskFailsDuringSnapshot.class, root, "-Xmx2g");
+  }
+
+  private void assertPasses(Class<?> program, Path root, String... options) throws Exception {
     Surroundings.require(
         Files.exists(Path.of("/proc/self/fd")) && Files.exists(Path.of("/usr/bin/gcc")),
         "Linux and gcc");
@@ -63,14 +75,7 @@ class FailingWritesTest {
     assertThat(compiler.waitFor()).isZero();
 
     String output =
-        OwnJvm.runUnder(
-            List.of("env", "LD_PRELOAD=" + library),
-            FailingWrites.class,
-            root,
-            "-Xmx2g",
-            "-Doperation=" + operation,
-            "-Dcalls=" + calls);
-
+        OwnJvm.runUnder(List.of("env", "LD_PRELOAD=" + library), program, root, options);
     System.out.println(output);
     assertThat(
             output

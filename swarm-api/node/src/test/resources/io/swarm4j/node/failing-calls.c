@@ -4,6 +4,7 @@
  * The library acts on the files below a folder named "disk", while the file "fault" exists beside that folder. It appends the
  * name of each call to the file "calls" there, as in "write m0/raft/#/current/log_#". The first line of "fault" names the call
  * that fails, and the second line says which of its occurrences fails. The file "hits" has one byte for each occurrence.
+ * A prefix may follow the number, as in "1 sync m0/". All later calls with that prefix then fail too.
  */
 #define _GNU_SOURCE
 #include <ctype.h>
@@ -56,6 +57,13 @@ static int fails(const char *kind, const char *path, int error) {
   generalize(disk + strlen("/disk/"), call + sprintf(call, "%s ", kind));
   append(path, disk, "calls", call);
   int chosen = length > 0 && !strncmp(fault, call, strlen(call)) && append(path, disk, "hits", "x") == atol(fault + strlen(call));
+  int occurrence;
+  char prefix[64];
+  if (sscanf(fault, "%*[^\n] %d %63[^\n]", &occurrence, prefix) == 2 && !strncmp(call, prefix, strlen(prefix))) {
+    int hits = open_beside(path, disk, "hits", O_RDONLY);
+    chosen |= lseek(hits, 0, SEEK_END) >= occurrence;
+    close(hits);
+  }
   errno = error;
   return chosen;
 }
