@@ -162,7 +162,8 @@ final class Leases {
       Lease lease = new Lease(task, fence.after(), given, MonotonicTime.now(loop));
       lease.node = state.node(Objects.requireNonNull(task.nodeId()));
       leases.put(task.id(), lease);
-      checkAfter(lease, remaining(state, lease));
+      lease.timer =
+          NodeTimeout.until(loop, () -> deadline(lease), this::heartbeat, () -> expire(lease));
     }
   }
 
@@ -263,41 +264,23 @@ final class Leases {
     }
   }
 
-  private Duration remaining(State state, Lease lease) {
-    Task task = Objects.requireNonNullElse(state.task(lease.task.id()), lease.task);
+  private MonotonicTime deadline(Lease lease) {
+    View state = store.view();
+    Task task = state.task(lease.task.id());
+    if (task == null) {
+      // The write that creates the task has not been committed yet, so the deadline keeps moving.
+      return MonotonicTime.now(loop).plus(heartbeat().multipliedBy(2));
+    }
     Duration grace =
         Collections.max(List.of(lease.sentGrace, TaskGrants.longestStopGrace(state, task)));
     MonotonicTime heard =
         lease.holder == null ? lease.since : lease.since.max(lease.holder.lastContact);
     MonotonicTime end = heard.plus(NodeTiming.of(state.cluster().spec()).fence(lease.after, grace));
-    return MonotonicTime.now(loop).until(formerTiming.extend(end, grace));
+    return formerTiming.extend(end, grace);
   }
 
-  /**
-   * Schedules the next expiry check of a lease. The deadline is recomputed when the timer fires, so
-   * a heartbeat only has to update a timestamp.
-   */
-  private void checkAfter(Lease lease, Duration wait) {
-    MonotonicTime due = MonotonicTime.now(loop).plus(wait);
-    lease.timer = loop.schedule(wait, () -> check(lease, due));
-  }
-
-  private void check(Lease lease, MonotonicTime due) {
-    View view = store.view();
-    Duration beat = NodeTiming.of(view.cluster().spec()).heartbeat();
-    Duration left =
-        // Waits another heartbeat period if the lease's task is not in the view, because the write
-        // that creates the task has not been committed yet.
-        view.task(lease.task.id()) == null ? beat : remaining(view, lease);
-    if (left.compareTo(Duration.ZERO) > 0) {
-      checkAfter(lease, left);
-    } else if (due.plus(beat).isBefore(MonotonicTime.now(loop))) {
-      // Postpones the expiry by one heartbeat period. The timer fired late, so this manager was
-      // paused, and heartbeats that renew the lease may still be queued.
-      checkAfter(lease, beat);
-    } else {
-      expire(lease);
-    }
+  private Duration heartbeat() {
+    return NodeTiming.of(store.view().cluster().spec()).heartbeat();
   }
 
   private void expire(Lease lease) {

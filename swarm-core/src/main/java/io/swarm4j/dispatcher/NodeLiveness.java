@@ -104,7 +104,9 @@ final class NodeLiveness {
     this.images = new NeededImages(loop);
     this.loop = loop;
     this.sessions = sessions;
-    this.reconnectGrace = new ReconnectGrace(loop, managers);
+    this.reconnectGrace =
+        new ReconnectGrace(
+            loop, managers, () -> NodeTiming.of(store.view().cluster().spec()).heartbeat());
     this.silence = new SilenceTimers(loop, this::leaseExpired);
     this.downtimes = new Downtimes(loop);
     store.onCommit(downtimes::committed);
@@ -116,7 +118,9 @@ final class NodeLiveness {
     restarts.remove(session.node);
     unfitAt.remove(session.node);
     session.lastContact = MonotonicTime.now(loop);
-    watch(session, grace(DockerTiming.GRACE_BEATS));
+    session.heartbeatPeriod = period();
+    session.expiry =
+        NodeTimeout.until(loop, () -> deadline(session), this::period, () -> expire(session));
     silence.renew(session.node, timing());
     session.send(
         new ToNode.Registered(session.id, nextBeat(), store.term(), failover(), unconfirmed()));
@@ -124,6 +128,7 @@ final class NodeLiveness {
 
   void answer(Session session, ToManager.Heartbeat beat) {
     session.lastContact = MonotonicTime.now(loop);
+    session.heartbeatPeriod = period();
     silence.renew(session.node, timing());
     session.send(
         new ToNode.HeartbeatHeard(
@@ -284,33 +289,20 @@ final class NodeLiveness {
   }
 
   /**
-   * Schedules the next heartbeat check of a session. The deadline is recomputed when the timer
-   * fires, so a heartbeat only has to update a timestamp.
+   * Returns when a session ends unless a heartbeat arrives. In a swarm with a failover time, the
+   * deadline keeps moving, because the node's lease timer detects a failure instead.
    */
-  private void watch(Session session, Duration wait) {
-    MonotonicTime due = MonotonicTime.now(loop).plus(wait);
-    session.expiry = loop.schedule(wait, () -> check(session, due));
+  private MonotonicTime deadline(Session session) {
+    MonotonicTime since =
+        silence.isRunning(session.node) ? MonotonicTime.now(loop) : session.lastContact;
+    // A node learns of a shorter period only from the response to its next heartbeat.
+    Duration period = Collections.max(List.of(period(), session.heartbeatPeriod));
+    return since.plus(period.multipliedBy(DockerTiming.GRACE_BEATS));
   }
 
-  private void check(Session session, MonotonicTime due) {
-    if (!sessions.isOpen(session)) {
-      return;
-    }
-    MonotonicTime now = MonotonicTime.now(loop);
-    Duration silent = session.lastContact.until(now);
-    Duration grace = grace(DockerTiming.GRACE_BEATS);
-    if (silence.isRunning(session.node)) {
-      // Schedules another check without marking the node as down. The swarm has a configured
-      // failover time, so the node's lease timer detects a failure instead.
-      watch(session, grace);
-    } else if (silent.compareTo(grace) < 0) {
-      watch(session, grace.minus(silent));
-    } else if (due.plus(period()).isBefore(now)) {
-      // Waits one more heartbeat period before marking the node as down. The timer fired late,
-      // which means that this manager was paused. Heartbeats from the node may still be waiting to
-      // be processed.
-      watch(session, period());
-    } else {
+  private void expire(Session session) {
+    if (sessions.isOpen(session)) {
+      Duration silent = session.lastContact.until(MonotonicTime.now(loop));
       sessions.refuse(
           session.node,
           SILENT,
@@ -376,7 +368,12 @@ final class NodeLiveness {
   private void beginWait(Node node, Duration wait) {
     Restart restart = new Restart();
     restarts.put(node.id(), restart);
-    Objects.requireNonNull(control).after(wait, later -> giveUpRestart(later, node.id(), restart));
+    Control leading = Objects.requireNonNull(control);
+    NodeTimeout.after(
+        loop,
+        wait,
+        timing().heartbeat(),
+        () -> leading.after(Duration.ZERO, later -> giveUpRestart(later, node.id(), restart)));
   }
 
   /**

@@ -38,6 +38,7 @@ final class ReconnectGrace {
   private final Set<NodeId> awaited = new HashSet<>();
   private final Loop loop;
   private final Supplier<List<? extends Member>> managers;
+  private final Supplier<Duration> heartbeat;
   private int peak;
   private int fewest;
   private MonotonicTime until;
@@ -47,7 +48,9 @@ final class ReconnectGrace {
    *
    * @param managers returns the members of the replicated log, and whether each member is reachable
    */
-  ReconnectGrace(Loop loop, Supplier<List<? extends Member>> managers) {
+  ReconnectGrace(
+      Loop loop, Supplier<List<? extends Member>> managers, Supplier<Duration> heartbeat) {
+    this.heartbeat = heartbeat;
     this.loop = loop;
     this.managers = managers;
     this.until = MonotonicTime.now(loop);
@@ -122,8 +125,7 @@ final class ReconnectGrace {
    * @param node the awaited node, or null if the timeout applies to all nodes
    */
   void await(Control control, @Nullable NodeId node, Duration usual, Consumer<Transaction> giveUp) {
-    control.after(
-        usual,
+    Consumer<Transaction> decide =
         tx -> {
           if (covers(node == null ? null : tx.node(node))) {
             // The extra time has not elapsed, so wait again. Do not wait for all of it at once,
@@ -133,7 +135,8 @@ final class ReconnectGrace {
           } else {
             giveUp.accept(tx);
           }
-        });
+        };
+    NodeTimeout.after(loop, usual, heartbeat.get(), () -> control.after(Duration.ZERO, decide));
   }
 
   /**

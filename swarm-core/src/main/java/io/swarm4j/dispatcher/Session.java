@@ -7,6 +7,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.MonotonicTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,9 @@ final class Session {
   long lastReport;
 
   Timer expiry = Timer.NONE;
+
+  /** The swarm's heartbeat period when the node last registered or sent a heartbeat. */
+  Duration heartbeatPeriod = Duration.ZERO;
 
   Session(long id, NodeId node, Consumer<ToNode> out, MonotonicTime now) {
     this.id = id;

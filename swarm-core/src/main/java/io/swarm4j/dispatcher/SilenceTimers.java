@@ -5,8 +5,6 @@ import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
-import io.swarm4j.time.internal.MonotonicTime;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -43,7 +41,9 @@ final class SilenceTimers {
   void renew(NodeId node, NodeTiming timing) {
     cancel(node);
     if (timing instanceof FailoverTiming failover) {
-      expireAfter(node, failover.fence(), failover.heartbeat());
+      timers.put(
+          node,
+          NodeTimeout.after(loop, failover.fence(), failover.heartbeat(), () -> expire(node)));
     }
   }
 
@@ -54,21 +54,9 @@ final class SilenceTimers {
     }
   }
 
-  private void expireAfter(NodeId node, Duration wait, Duration beat) {
-    MonotonicTime late = MonotonicTime.now(loop).plus(wait).plus(beat);
-    Runnable check =
-        () -> {
-          if (MonotonicTime.now(loop).isAfter(late)) {
-            // The timer fired more than a heartbeat period late, which means that this manager's
-            // process was paused. Waits one more period before declaring the node silent, because
-            // its heartbeats may be queued and not processed yet.
-            expireAfter(node, beat, beat);
-          } else {
-            timers.remove(node);
-            expired.accept(node);
-          }
-        };
-    timers.put(node, loop.schedule(wait, check));
+  private void expire(NodeId node) {
+    timers.remove(node);
+    expired.accept(node);
   }
 
   /**

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * considers a fenced task ended.
  */
 class LeasesTest {
-  private Duration paused = Duration.ZERO;
+  private final Pauses pauses = new Pauses();
   private Duration lagOfNewTimers = Duration.ZERO;
   private final TestDispatcher swarm = new TestDispatcher(EndpointGate.OPEN, this::disturbed);
   private NodeId node;
@@ -187,12 +187,7 @@ class LeasesTest {
 
   /** Returns a loop on which a test can simulate a pause of the manager, and late timers. */
   private Loop disturbed(Loop loop) {
-    return new ForwardingLoop(loop) {
-      @Override
-      public long nanoTime() {
-        return super.nanoTime() + paused.toNanos();
-      }
-
+    return new ForwardingLoop(pauses.wrap(loop)) {
       @Override
       public Timer schedule(Duration delay, Runnable task) {
         return super.schedule(delay.plus(lagOfNewTimers), task);
@@ -239,11 +234,12 @@ class LeasesTest {
     assertOrphanedAfter(11);
   }
 
-  @Test
-  void pausedLeaderWaitsOneMoreHeartbeatPeriod() {
-    paused = Duration.ofSeconds(5);
+  @ParameterizedTest
+  @ValueSource(ints = {10, 11, 12, 16})
+  void pausedLeaderWaitsForTheNextHeartbeat(int seconds) {
+    pauses.pause(swarm.time, Duration.ofSeconds(seconds));
 
-    assertOrphanedAfter(13);
+    assertOrphanedAfter(3);
   }
 
   @Test
