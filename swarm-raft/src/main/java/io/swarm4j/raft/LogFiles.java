@@ -48,10 +48,10 @@ record LogFiles(
   static final String CHECKSUM = ".md5";
 
   /**
-   * Name prefix of the directory to which Ratis moves the previous snapshots while it installs a
-   * received snapshot.
+   * Name prefix of the directory that holds the previous snapshots while Ratis installs a received
+   * snapshot.
    */
-  private static final String REPLACED = SNAPSHOTS + ".tmp";
+  static final String REPLACED = SNAPSHOTS + ".tmp";
 
   private static final Pattern IN_GROUP =
       Pattern.compile("current|sm|sm\\.tmp.*|tmp|in_use\\.lock");
@@ -262,8 +262,8 @@ record LogFiles(
   }
 
   /**
-   * Moves the previous snapshots back if the installation of a snapshot was interrupted between
-   * Ratis's two directory renames.
+   * Moves the previous snapshots back if the installation of a snapshot was interrupted between the
+   * two directory renames.
    */
   static void restoreSnapshots(Path group) throws IOException {
     Path inForce = snapshotFolder(group);

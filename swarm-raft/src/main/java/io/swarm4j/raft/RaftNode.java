@@ -202,7 +202,15 @@ final class RaftNode implements AutoCloseable {
               .setProperties(properties)
               .setParameters(
                   RatisSettings.parameters(
-                      options, appenders, votes, inbound, durable, watch, known, late))
+                      options,
+                      appenders,
+                      votes,
+                      inbound,
+                      durable,
+                      watch,
+                      known,
+                      late,
+                      stateMachine.snapshotFailures()))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setThreadGroup(threads)
               .build();

@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.apache.ratis.io.MD5Hash;
@@ -25,6 +27,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.StringUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,6 +112,7 @@ final class RaftSnapshots implements AutoCloseable {
   private final Supplier<Instant> clock;
   private final Runnable onTaken;
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+  private final Queue<Path> replaced = new ConcurrentLinkedQueue<>();
   private volatile @Nullable Path folder;
   private volatile @Nullable Path received;
   private long bytesSince;
@@ -171,15 +175,20 @@ final class RaftSnapshots implements AutoCloseable {
   }
 
   /**
-   * Syncs a snapshot that was received from the leader to disk, because Ratis does not.
+   * Syncs a snapshot that was received from the leader, and moves the previous snapshots aside.
    *
    * <p>To install the snapshot, Ratis pauses the state machine and renames the snapshot's
-   * directory. It then immediately deletes the previous snapshot and the log, so the new snapshot
-   * must be durable by then.
+   * directory. It then immediately deletes the log, so the new snapshot must be durable by then.
+   * Ratis would move the previous snapshots aside itself, but it deletes them if that fails,
+   * although the installation can still fail too.
    */
-  void syncReceived() {
+  void prepareInstallation() {
     try {
       FileTrees.sync(Objects.requireNonNull(received));
+      if (!Files.notExists(folder())) {
+        Path aside = folder().resolveSibling(LogFiles.REPLACED + StringUtils.currentDateTime());
+        replaced.add(Files.move(folder(), aside, StandardCopyOption.ATOMIC_MOVE));
+      }
     } catch (IOException failed) {
       // This aborts the installation, and the leader sends the snapshot again.
       throw new UncheckedIOException(failed);
@@ -190,6 +199,21 @@ final class RaftSnapshots implements AutoCloseable {
   void rescan() throws IOException {
     if (storage.loadLatestSnapshot() == null) {
       throw new IOException("the snapshot from the leader cannot be read from " + folder());
+    }
+  }
+
+  /**
+   * Deletes the snapshots that an installed snapshot has replaced. Only the oldest folder is
+   * deleted, because the next installation may have begun already.
+   */
+  void deleteReplaced() {
+    Path oldest = replaced.poll();
+    if (oldest != null) {
+      try {
+        LocalFiles.deleteTree(oldest);
+      } catch (IOException failed) {
+        LOG.warn("the replaced snapshots in {} were not deleted: {}", oldest, failed.toString());
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.raft.internal.ratis.SnapshotFailures;
 import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.LogEntry;
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * calls it on its own threads, and a lock serializes the calls to the replica. After an entry fails
  * to apply, no later entry is applied.
  */
-final class ReplicaStateMachine extends BaseStateMachine {
+final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFailures.Owner {
   /**
    * The associated data for encrypting log entries, which prevents other encrypted data from being
    * accepted as an entry.
@@ -66,6 +67,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private final Proposals proposals;
   private final KeyRotation rotation;
   private final Member member;
+  private final SnapshotFailures snapshotFailures;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Object calls = new Object();
   private long revision;
@@ -118,6 +120,12 @@ final class ReplicaStateMachine extends BaseStateMachine {
     this.proposals = proposals;
     this.rotation = rotation;
     this.member = member;
+    this.snapshotFailures = new SnapshotFailures(member::logFailed);
+  }
+
+  @Override
+  public SnapshotFailures snapshotFailures() {
+    return snapshotFailures;
   }
 
   /** Returns whether the reply to a write says that the replicas rejected the write. */
@@ -137,7 +145,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public void pause() {
-    snapshots.syncReceived();
+    snapshots.prepareInstallation();
     // The state machine is still paused if Ratis has failed to install the previous snapshot.
     if (getLifeCycleState() != LifeCycle.State.PAUSED) {
       getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -150,6 +158,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
     // Even a halted state machine must report the new snapshot. Ratis would otherwise wait for the
     // entries that it has just deleted, and never close. If the rescan throws, Ratis closes itself.
     snapshots.rescan();
+    snapshots.deleteReplaced();
+    snapshotFailures.installed();
     var unused =
         apply(
             () -> {

@@ -1,6 +1,7 @@
 package io.swarm4j.raft.internal.jvm;
 
 import io.swarm4j.raft.internal.ratis.DurableReplies;
+import io.swarm4j.raft.internal.ratis.SnapshotFailures;
 import io.swarm4j.raft.internal.ratis.StaleVoters;
 import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.raft.internal.ratis.VotingFloor;
@@ -136,8 +137,16 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
   InstallSnapshotReplyProto installSnapshotHere(InstallSnapshotRequestProto request)
       throws IOException {
     RaftServer peer = peer(request.getServerRequest());
-    VoterFiles.beforeSnapshot(request, member(peer, request.getServerRequest()));
-    return peer.installSnapshot(request);
+    RaftServer.Division member = member(peer, request.getServerRequest());
+    VoterFiles.beforeSnapshot(request, member);
+    try {
+      return peer.installSnapshot(request);
+    } catch (IOException | RuntimeException failure) {
+      if (member.getStateMachine() instanceof SnapshotFailures.Owner owner) {
+        owner.snapshotFailures().failed(failure);
+      }
+      throw failure;
+    }
   }
 
   @Override

@@ -100,10 +100,6 @@ public final class VoterFiles {
                 && stored.getConfigurationEntry().equals(entry.getConfigurationEntry())))) {
       return;
     }
-    writeCopy(group, entry);
-  }
-
-  private static void writeCopy(Path group, LogEntryProto entry) throws IOException {
     Files.createDirectories(group.resolve("tmp"));
     String text = Base64.getEncoder().encodeToString(entry.toByteArray());
     SafeFile.write(copy(group), (TextChecksum.line(text) + text).getBytes(UTF_8));
@@ -112,11 +108,8 @@ public final class VoterFiles {
 
   /**
    * Stores the voters that come with a part of a snapshot, before Ratis gets the request. Ratis
-   * stores them only after the snapshot has replaced the log.
-   *
-   * <p>This method also stops a member whose disk is full or fails, because Ratis would report that
-   * only to the leader, which retries without end. Each attempt therefore writes the copy at least
-   * once, even if it is unchanged.
+   * stores them only after the snapshot has replaced the log. This method also stops a member that
+   * has no room for the snapshot, because Ratis would report that only to the leader.
    */
   public static void beforeSnapshot(InstallSnapshotRequestProto request, RaftServer.Division member)
       throws IOException {
@@ -129,12 +122,7 @@ public final class VoterFiles {
         throw new IOException("No space left on device for the leader's snapshot");
       }
       synchronized (member.getRaftStorage()) {
-        LogEntryProto voters = request.getLastRaftConfigurationLogEntryProto();
-        if (request.getSnapshotChunk().getRequestIndex() == 0) {
-          writeCopy(group, voters);
-        } else {
-          storeCopy(group, voters);
-        }
+        storeCopy(group, request.getLastRaftConfigurationLogEntryProto());
       }
     } catch (IOException failed) {
       member.getStateMachine().event().notifyLogFailed(failed, null);

@@ -379,7 +379,7 @@ class RatisBehaviourTest {
 
     assertThat(artifact.getProperty("version"))
         .as(
-            "review TransportInitializer, DiskSpace, LogFiles, OpenSegment, StaleVoters, VoteFile, VoterFiles and RaftSnapshots.syncReceived")
+            "review TransportInitializer, DiskSpace, LogFiles, OpenSegment, SnapshotFailures, StaleVoters, VoteFile, VoterFiles and RaftSnapshots.prepareInstallation")
         .isEqualTo("3.3.0");
   }
 
