@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import io.swarm4j.raft.internal.ratis.VoteFile;
 import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.CorruptDataException;
+import io.swarm4j.store.internal.DirectorySync;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.DirectoryStream;
@@ -134,7 +135,7 @@ record LogFiles(
    * were any. Ratis ignores a failure to close or delete them, and then refuses them at its next
    * start.
    */
-  boolean dropReplacedSegments() throws IOException {
+  boolean dropReplacedSegments(Path group) throws IOException {
     int replaced = 0;
     for (int i = 0; snapshot != null && i + 1 < segments.size(); i++) {
       long[] bounds = bounds(segments.get(i));
@@ -146,10 +147,37 @@ record LogFiles(
         replaced = i + 1;
       }
     }
+    if (isOpenBeforeSnapshot()) {
+      long committed = CommitMark.read(group);
+      if (committed > end.index()) {
+        throw missingEntries(group, end.index() + 1, committed);
+      }
+      replaced = segments.size();
+    }
+    if (replaced > 0) {
+      DirectorySync.sync(group); // The rename that installed the snapshot may not be durable yet.
+    }
     for (LogSegmentPath segment : segments.subList(0, replaced)) {
       Files.delete(segment.getPath());
     }
     return replaced > 0;
+  }
+
+  /**
+   * Checks whether the newest segment is open, and its last entry is older than the snapshot. That
+   * happens if a member stops just after it has installed a snapshot. Ratis would keep the segment
+   * open, and refuse each new entry because of the gap.
+   */
+  private boolean isOpenBeforeSnapshot() {
+    if (snapshot == null || segments.isEmpty() || end.index() > lastEntryOf(snapshot).getIndex()) {
+      return false;
+    }
+    LogSegmentPath newest = segments.get(segments.size() - 1);
+    if (bounds(newest).length > 1) {
+      return false;
+    }
+    long next = readOpen(newest, entry -> {}).nextIndex();
+    return next > bounds(newest)[0] && next <= end.index();
   }
 
   /** Removes the remains of an interrupted write, which Ratis would refuse to read. */

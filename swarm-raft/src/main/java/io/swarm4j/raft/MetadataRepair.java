@@ -62,7 +62,7 @@ final class MetadataRepair {
   static boolean run(Path group, Instant now, Supplier<List<RaftPeer>> certainVoters)
       throws IOException {
     LogFiles files = LogFiles.of(group);
-    if (files.dropReplacedSegments()) {
+    if (files.dropReplacedSegments(group)) {
       files = LogFiles.of(group);
     }
     new MetadataRepair(group, files).repair(now, certainVoters);

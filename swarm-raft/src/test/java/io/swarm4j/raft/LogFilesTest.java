@@ -14,6 +14,7 @@ import io.swarm4j.time.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -252,6 +253,46 @@ class LogFilesTest {
     try (TestRaftMember manager = open()) {
       assertThat(manager.has("confirmed")).isTrue();
     }
+  }
+
+  /**
+   * Gives manager c a newer snapshot, but leaves its open segment, and returns its group's folder.
+   */
+  private Path interruptInstallation() throws IOException {
+    Path snapshot = compact("a");
+    Path lagging = directory.resolve("c").resolve(options.group().toString());
+    Files.copy(snapshot, lagging.resolve("sm").resolve(snapshot.getFileName()));
+    CleanStop.delete(lagging);
+    assertThat(lagging.resolve("current")).isDirectoryContaining("glob:**/log_inprogress_*");
+    return lagging;
+  }
+
+  @Test
+  void managerAppendsAgainAfterAnInstallationThatLeftItsOldSegmentOpen() throws Exception {
+    interruptInstallation();
+
+    try (TestGroup group = new TestGroup(directory)) {
+      for (String id : List.of("b", "c")) {
+        group.start(group.options(id).withGroup(options.group()));
+      }
+
+      group.awaitLeader().writeAndAwait("later");
+
+      group.awaitOnAll("later");
+      assertThat(group.get("c").has("confirmed")).isTrue();
+    }
+  }
+
+  @Test
+  void segmentThatEndsBeforeTheSnapshotIsKeptIfLaterEntriesWereCommitted() throws IOException {
+    Path lagging = interruptInstallation();
+    new CommitMark(lagging).advanceTo(plan("a").lastIndex() + 1);
+    List<Path> before = FileTrees.list(lagging.resolve("current"));
+
+    assertThatThrownBy(() -> MetadataRepair.run(lagging, Instant.EPOCH, List::of))
+        .isInstanceOf(CorruptDataException.class)
+        .hasMessageContaining("the log file with entries");
+    assertThat(FileTrees.list(lagging.resolve("current"))).isEqualTo(before);
   }
 
   @Test
