@@ -22,7 +22,7 @@ import java.util.zip.ZipInputStream;
  * @param version the version number, which is also the name of the resource directory
  */
 record Released(String version) {
-  static final Released LATEST = new Released("0.8.0");
+  static final Released LATEST = new Released("0.9.0");
 
   static List<Released> all() {
     return List.of(
@@ -33,6 +33,7 @@ record Released(String version) {
         new Released("0.5.0"),
         new Released("0.6.0"),
         new Released("0.7.0"),
+        new Released("0.8.0"),
         LATEST);
   }
 

@@ -34,14 +34,7 @@ class StoredTypesTest {
    * The components that were added since the latest release without a feature level, each with the
    * reason why a node of that release does no harm by ignoring it.
    */
-  private static final Map<String, String> IGNORABLE =
-      Map.of(
-          "TaskStatus.ContainerStatus.localVolumes",
-              "only a swarm at level 9 acts on it, and nodes report it again to each leader",
-          "ToManager.Unfit.closing",
-              "older managers read the same fact from the text, which is still sent",
-          "ToNode.Refused.closed",
-              "older nodes read the same fact from the text, which is still sent");
+  private static final Map<String, String> IGNORABLE = Map.of();
 
   private final Schema code = SchemaReader.read(roots());
 

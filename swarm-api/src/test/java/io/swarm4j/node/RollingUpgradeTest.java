@@ -115,6 +115,7 @@ class RollingUpgradeTest {
     String resource = "/io/swarm4j/compatibility/released/" + version + "/program.jar";
     Path jar = root.resolve("program.jar");
     try (InputStream in = RollingUpgradeTest.class.getResourceAsStream(resource)) {
+      assertThat(in).as("the jar that '.ci/released-jar %s' builds", version).isNotNull();
       Files.copy(in, jar);
     }
     String tests =
@@ -210,7 +211,7 @@ class RollingUpgradeTest {
    */
   static List<String> releases() {
     return List.of(
-        System.getProperty("swarm4j.upgrade.from", Repetitions.of("0.8.0", "0.8.0,0.1.0"))
+        System.getProperty("swarm4j.upgrade.from", Repetitions.of("0.9.0", "0.9.0,0.1.0"))
             .split(","));
   }
 
