@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [fast, full, integration, spring, tools, systemd, samples, kubernetes, windows, storage, kernel]
+        part: [fast, full, integration, spring, jvms, tools, engines, systemd, samples, kubernetes, windows, storage, kernel]
     runs-on: ubuntu-latest
     timeout-minutes: ${{ (github.event_name == 'schedule' || inputs.weekly) && 330 || 150 }} # The weekly variants take hours.
     env:
@@ -42,7 +42,7 @@ jobs:
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - if: matrix.part != 'fast' && matrix.part != 'full' && matrix.part != 'spring' && matrix.part != 'systemd' # The other parts install from conda-forge.
+      - if: matrix.part != 'fast' && matrix.part != 'full' && matrix.part != 'spring' && matrix.part != 'jvms' && matrix.part != 'systemd' # The other parts install from conda-forge.
         uses: mamba-org/setup-micromamba@v3
       - run: bash .ci/run ${{ matrix.part }}
       - name: Keep the test reports

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the script {@code examples/testbed}, which creates Docker hosts on this machine. */
 @Tag("integration")
+@Tag("tools")
 class TestBedTest {
 
   private static String testbed(String... words) {

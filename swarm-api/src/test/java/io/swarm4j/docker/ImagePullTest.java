@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("integration")
 @Timeout(180)
+@Tag("engines")
 class ImagePullTest {
   private static final int PORT = 5000;
 

@@ -19,10 +19,12 @@ import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.Feature;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that containers find each other by name with the kernel data plane. */
+@Tag("engines")
 class KernelNamesTest extends OnKernelPlane {
 
   @Test

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 @Timeout(400)
+@Tag("engines")
 class SwarmModeDifferenceTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
 

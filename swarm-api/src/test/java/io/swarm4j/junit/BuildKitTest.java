@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Builds Dockerfiles that the engine's classic builder refuses or misreads. */
 @Tag("integration")
 @Timeout(300)
+@Tag("engines")
 class BuildKitTest {
   @RegisterExtension static final TestEngine ENGINE = new TestEngine();
 

@@ -208,6 +208,7 @@ class ContainerKindTest {
   }
 
   @Test
+  @Tag("engines")
   void withoutAnEngineATestFailsOrFallsBackToStandIns() throws IOException {
     Map<String, String> absent = Map.of("DOCKER_HOST", "unix://" + folder.resolve("absent.sock"));
 
@@ -218,6 +219,7 @@ class ContainerKindTest {
   }
 
   @Test
+  @Tag("engines")
   void anUnknownImageNamesItsService() throws IOException {
     assertThat(failureOf("{image: '127.0.0.1:1/team/db:1'}"))
         .contains("service mistaken_db: image 127.0.0.1:1/team/db:1 cannot be pulled")
@@ -225,6 +227,7 @@ class ContainerKindTest {
   }
 
   @Test
+  @Tag("engines")
   void aHelperImageThatCannotBeUsedNamesTheSetting() throws IOException {
     String withoutPython =
         ENGINE.host().docker("image", "inspect", "-f", "{{.Id}}", "swarm4j/base");
@@ -236,6 +239,7 @@ class ContainerKindTest {
   }
 
   @Test
+  @Tag("engines")
   void aFailingBuildShowsItsOutput() throws IOException {
     assertThat(
             failureOf("{build: {dockerfile_inline: \"FROM ${BASE}\\nRUN expr 40 + 2 && false\"}}"))
@@ -244,6 +248,7 @@ class ContainerKindTest {
   }
 
   @Test
+  @Tag("engines")
   void aTakenPortNamesItsServiceAndTheRemedy() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String ports = "ports: ['" + taken.getLocalPort() + ":80']";
@@ -256,6 +261,7 @@ class ContainerKindTest {
   }
 
   @Test
+  @Tag("engines")
   void aBindMountThatTheEngineCannotSeeNamesItsServiceAndTheRemedy() throws IOException {
     Path source = Files.createDirectory(folder.resolve("hidden"));
     Files.writeString(source.resolve("init.sql"), "");
@@ -271,6 +277,7 @@ class ContainerKindTest {
   }
 
   @Test
+  @Tag("engines")
   void theReportOfAFailedTestHasTheLogsOfTheContainers() throws IOException {
     String service =
         "{image: '${BASE}', command: sh -c 'expr 40 + 2; exec httpd -f', ports: ['80'],"
@@ -281,6 +288,7 @@ class ContainerKindTest {
   }
 
   @Test
+  @Tag("engines")
   void aTestFailsIfAHelperIsLostMeanwhile() throws IOException {
     String service = "{image: '${BASE}', command: httpd -f, stop_signal: SIGKILL}";
     assertThat(failureOf("losesAHelper", service, Map.of()))

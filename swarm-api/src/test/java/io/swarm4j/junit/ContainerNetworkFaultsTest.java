@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the network faults between containers, which {@code peer.py} connects to the test. */
 @Tag("integration")
+@Tag("engines")
 class ContainerNetworkFaultsTest extends NetworkFaultsContract {
   @RegisterExtension static final TestEngine ENGINE = new TestEngine();
 

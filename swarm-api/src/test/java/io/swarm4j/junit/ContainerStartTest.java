@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks how the containers of a compose file start and restart on a real engine. */
 @Tag("integration")
 @Timeout(300)
+@Tag("engines")
 class ContainerStartTest {
   @RegisterExtension static final TestEngine ENGINE = new TestEngine();
 

@@ -57,6 +57,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
  * The tests run in a JVM on the engine's host, as on a developer's Linux machine.
  */
 @Tag("integration")
+@Tag("engines")
 class FaultPathsTest {
   @RegisterExtension static final TestEngine ENGINE = new TestEngine();
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * lists as different.
  */
 @Tag("integration")
+@Tag("engines")
 class SameAsComposeTest {
   @RegisterExtension static final TestEngine ENGINE = new TestEngine();
 

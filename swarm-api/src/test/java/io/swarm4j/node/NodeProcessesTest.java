@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(600)
 @Tag("slow")
+@Tag("jvms")
 class NodeProcessesTest {
   private static final int REPLICAS = 6;
 

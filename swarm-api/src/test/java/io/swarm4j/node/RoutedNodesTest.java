@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests nodes on machines that are in different networks or have several addresses. */
 @Timeout(180)
 @Tag("integration")
+@Tag("engines")
 class RoutedNodesTest {
   /** Calls are repeated, because a node learns about remote tasks shortly after they start. */
   private static final int MAX_CALLS = 1000;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * namespaces.
  */
 @Tag("integration")
+@Tag("engines")
 class DebianPackageTest {
   private static final String ENTER =
       """

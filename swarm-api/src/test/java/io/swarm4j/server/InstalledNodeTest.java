@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 @Tag("slow")
+@Tag("jvms")
 class InstalledNodeTest {
   private static final int ENDED_BY_SIGTERM = 128 + 15;
   static final Path ARCHIVE =

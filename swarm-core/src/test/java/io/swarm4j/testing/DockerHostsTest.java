@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Checks that the Docker hosts of the test bed are separate hosts that can reach each other. */
 @Tag("integration")
 @Timeout(300)
+@Tag("tools")
 class DockerHostsTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.own(2);
 

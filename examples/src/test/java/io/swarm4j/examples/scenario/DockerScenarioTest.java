@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * test bed.
  */
 @Tag("integration")
+@Tag("engines")
 abstract class DockerScenarioTest extends ScenarioTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the acceptance scenarios for joining and leaving a swarm (parts II and III). */
 @Timeout(180)
 @Tag("integration")
+@Tag("engines")
 class MembershipScenarioTest {
   @TempDir private Path folder;
   private Machines machines;

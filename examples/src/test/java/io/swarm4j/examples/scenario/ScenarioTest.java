@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Base class that starts a new {@link Lab} for each acceptance scenario. */
 @Timeout(180)
 @Tag("integration")
+@Tag("engines")
 abstract class ScenarioTest {
   @TempDir Path folder;
   Lab lab;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * its own Docker Engine.
  */
 @Tag("integration")
+@Tag("engines")
 class ThreeEnginesScenarioTest extends ScenarioTest {
   @RegisterExtension
   static final DockerHosts HOSTS = DockerHosts.own(3, "--insecure-registry", "10.0.0.0/8");

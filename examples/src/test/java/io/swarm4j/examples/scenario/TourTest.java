@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(300)
 @Tag("integration")
+@Tag("engines")
 class TourTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> PORTS = List.of("2377", "2477", "8080", "7000", "7100");

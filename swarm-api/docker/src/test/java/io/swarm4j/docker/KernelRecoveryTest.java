@@ -24,9 +24,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that traffic keeps flowing during changes and faults. */
+@Tag("engines")
 class KernelRecoveryTest extends OnKernelPlane {
 
   @BeforeAll

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("integration")
 @Timeout(400)
+@Tag("engines")
 class OperatorComparisonTest {
   // Docker swarm mode refuses an engine with live-restore.
   @RegisterExtension static final DockerHosts REFERENCE = DockerHosts.own(1);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * differs.
  */
 @Tag("integration")
+@Tag("engines")
 class PodRuntimeContractTest extends RuntimeContract {
   @RegisterExtension static final TlsEngine ENGINE = new TlsEngine();
 

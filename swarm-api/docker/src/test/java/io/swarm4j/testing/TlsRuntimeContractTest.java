@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * tests.
  */
 @Tag("integration")
+@Tag("engines")
 class TlsRuntimeContractTest extends RuntimeContract {
   @RegisterExtension static final TlsEngine ENGINE = new TlsEngine();
 

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 
 /** The checker of the story about calls finds each of these planted defects. */
 @Tag("slow")
+@Tag("tools")
 class CallDefectsTest {
   private static final int SEEDS = 60;
 

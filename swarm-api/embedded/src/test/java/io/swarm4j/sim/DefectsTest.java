@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that the simulator detects each injected {@link Defect}, and reports it concisely. */
 @Tag("slow")
+@Tag("tools")
 class DefectsTest {
   private static final long MAX_SEEDS = 1_000;
 

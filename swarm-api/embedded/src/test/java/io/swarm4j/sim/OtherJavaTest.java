@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * other.
  */
 @Tag("slow")
+@Tag("tools")
 class OtherJavaTest {
   private static final Path INSTALLED = Path.of("/usr/lib/jvm");
   private static final int OLDEST = 17;

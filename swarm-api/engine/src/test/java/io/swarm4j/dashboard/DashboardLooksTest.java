@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that the dashboard is usable on phones, in dark mode, by keyboard and with many tasks. */
 @Timeout(180)
 @Tag("integration")
+@Tag("engines")
 class DashboardLooksTest {
   private static final String TAB = "\uE004";
   private static final String RIGHT = "\uE014";

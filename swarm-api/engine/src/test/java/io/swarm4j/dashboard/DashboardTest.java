@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the dashboard in a headless browser. */
 @Timeout(180)
 @Tag("integration")
+@Tag("engines")
 class DashboardTest {
   @TempDir private Path folder;
   private Swarm swarm;

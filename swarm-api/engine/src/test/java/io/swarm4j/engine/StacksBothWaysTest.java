@@ -58,6 +58,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(180)
 @Tag("integration")
+@Tag("engines")
 class StacksBothWaysTest {
   private static ApiFixture fixture;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * missing.
  */
 @Tag("slow")
+@Tag("jvms")
 class UnfitLibraryTest {
 
   @ParameterizedTest

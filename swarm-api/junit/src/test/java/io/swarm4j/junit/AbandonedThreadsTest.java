@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @Timeout(value = 240, threadMode = SEPARATE_THREAD)
+@Tag("jvms")
 class AbandonedThreadsTest {
   private static final int LIMIT_MILLIS = 500;
   private static volatile CompletableFuture<Boolean> laterTestRuns;

@@ -43,6 +43,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * -Dswarm4j.table=all} runs all combinations, which takes many minutes.
  */
 @Tag("slow")
+@Tag("jvms")
 class KindsOfTestsTest {
   private static final String JUPITER = "junit.jupiter.execution.";
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(400)
 @EnabledOnOs(OS.LINUX) // Other systems have only the loopback address 127.0.0.1.
+@Tag("jvms")
 class DnsClusterTest {
 
   @Test

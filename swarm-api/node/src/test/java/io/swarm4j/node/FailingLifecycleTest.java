@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Makes each step of starting and closing fail, and checks that everything is released. */
 @Tag("slow")
 @Timeout(240)
+@Tag("jvms")
 class FailingLifecycleTest {
   @TempDir Path root;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 @Timeout(3600)
+@Tag("jvms")
 class FailingThreadStartsTest {
   static List<Arguments> operationsAndStarts() {
     String selected = System.getProperty("swarm4j.failing.starts", Repetitions.of("", ".*"));

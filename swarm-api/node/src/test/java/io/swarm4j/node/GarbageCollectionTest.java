@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @Timeout(400)
+@Tag("jvms")
 class GarbageCollectionTest {
 
   @ParameterizedTest

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Timeout(240)
+@Tag("jvms")
 class InterruptedLifecycleTest {
   @TempDir Path root;
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(600)
 @EnabledOnOs(OS.LINUX) // Other systems have only the loopback address 127.0.0.1.
+@Tag("jvms")
 class ResizedClusterTest {
 
   @Test

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs a manager whose JVM lacks threads, or whose directory disappears. */
 @Tag("slow")
 @Timeout(180)
+@Tag("jvms")
 class ScarceResourcesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 @Timeout(180)
+@Tag("jvms")
 class TlsProviderTest {
   private static final String CHACHA20 = "TLS_CHACHA20_POLY1305_SHA256";
 

@@ -30,6 +30,7 @@ import picocli.CommandLine;
 /** Changes each setting of a running manager that has a worker, and runs the check of a restart. */
 @Tag("slow")
 @Timeout(120)
+@Tag("jvms")
 class RestartCheckTest {
   @TempDir static Path folder;
   private static SwarmNode manager;

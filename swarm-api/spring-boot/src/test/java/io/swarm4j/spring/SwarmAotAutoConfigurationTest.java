@@ -22,6 +22,7 @@ import org.springframework.boot.SpringApplicationAotProcessor;
 /** Tests an application that Spring has processed ahead of time without any cluster properties. */
 @Tag("slow")
 @Timeout(300)
+@Tag("jvms")
 class SwarmAotAutoConfigurationTest {
   @TempDir Path folder;
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a manager process that has as many workers as its heap allows. */
 @Tag("slow")
 @Timeout(300)
+@Tag("tools")
 class FullManagerTest {
   @Test
   void aNodeTooManyIsRefusedWithTheReasonAndTheOthersStayReady(@TempDir Path folder)

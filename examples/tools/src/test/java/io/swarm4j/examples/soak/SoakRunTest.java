@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a short version of {@code examples/run soak} that performs each operation once. */
 @Tag("slow")
+@Tag("tools")
 class SoakRunTest {
   @TempDir Path directory;
 

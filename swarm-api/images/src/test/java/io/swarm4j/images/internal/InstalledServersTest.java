@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * installed on this machine.
  */
 @Tag("integration")
+@Tag("engines")
 class InstalledServersTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

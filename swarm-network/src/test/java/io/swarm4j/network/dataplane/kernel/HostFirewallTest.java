@@ -95,6 +95,7 @@ class HostFirewallTest {
   }
 
   @Test
+  @Tag("engines")
   void flushedRulesAreRestoredAndAreRemovedWithTheDataPlane() {
     host("iptables -P INPUT DROP");
     join(plane.restoreIfFlushed());
@@ -144,6 +145,7 @@ class HostFirewallTest {
   }
 
   @Test
+  @Tag("engines")
   void theRulesOfVersion020GoAndPublishedPortsPassTheEnginesIsolation() {
     hosts.client("ext");
     host(
@@ -161,6 +163,7 @@ class HostFirewallTest {
   }
 
   @Test
+  @Tag("engines")
   void aFirewallOfNftablesThatDropsQueriesIsNamedWithTheRemedyUntilItHasThat() {
     host(
         """

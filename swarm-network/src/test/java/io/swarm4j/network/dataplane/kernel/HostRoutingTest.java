@@ -154,6 +154,7 @@ class HostRoutingTest {
   }
 
   @Test
+  @Tag("engines")
   void theHostReachesOnlyThoseTaskPortsThatItsEngineProxies() {
     apply(Set.of(new Target(A, 80)));
     assertThat(hosts.get("h1", A, 80, "/cgi-bin/who")).contains(NODE1.toString());
@@ -165,6 +166,7 @@ class HostRoutingTest {
   }
 
   @Test
+  @Tag("engines")
   void routesOfAnEarlierVersionAreMigratedAndDeletedRulesAreRestored() {
     assertThat(join(planes.get(0).restoreIfFlushed())).isFalse();
     String before = sh("h1", "ip rule show");
@@ -204,6 +206,7 @@ class HostRoutingTest {
   }
 
   @Test
+  @Tag("engines")
   void theOperatorsTranslationsComeFirst() {
     sh(
         "h1",
@@ -220,6 +223,7 @@ class HostRoutingTest {
   }
 
   @Test
+  @Tag("engines")
   void everyTranslationOfAHalfClosedConnectionIsKeptForALateAnswer() {
     hosts.keepConnections("b", 91);
     hosts.keepConnections("ext", 91);

@@ -131,6 +131,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void vxlanDevicesAreRecreatedWhenThePortChanges() throws Exception {
     for (int host = 0; host < 2; host++) {
       KernelConfig usual = config(2, host, List.of(A, B));
@@ -176,6 +177,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void entriesThatAreCalledAlternatelyEachReachAllTheirEndpoints() throws Exception {
     serve(2, A, B);
     Ip other = Ip.parse("10.0.9.9");
@@ -215,6 +217,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void weightedEntriesDrawTheirEndpoints() throws Exception {
     serve(2, A, B);
     KernelConfig usual = config(3, 0, List.of(A, B));
@@ -246,6 +249,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void anOverlayWithIpv6CarriesBothFamiliesAndOneThatLosesItNoMore() throws Exception {
     serve(2, A, B);
     applyBoth(3, true);
@@ -337,6 +341,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aHostReachesItsPublishedPortsAtLocalhost() throws Exception {
     serve(2, A, B);
 
@@ -345,6 +350,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aProgramAtLocalhostKeepsItsPortThereAndGetsNoCallsFromTasks() throws Exception {
     hosts.serveAtLocalhost("h1", 9090, "b");
     PublishedPort port = new PublishedPort(null, Protocol.TCP, 9090, List.of(new Target(A, 80)));
@@ -364,6 +370,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aFlowOfDatagramsFollowsItsServiceFromTaskToTask() throws Exception {
     hosts.answerDatagrams("a");
     hosts.answerDatagrams("b");
@@ -390,6 +397,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aPublishedPort53LeavesTheNameServersOfOverlaysAlone() throws Exception {
     List<Target> web = List.of(new Target(B, 80));
     PublishedPort port = new PublishedPort(null, Protocol.TCP, 53, web);
@@ -400,6 +408,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aTaskReachesItselfByAPublishedPortOfItsOwnNode() throws Exception {
     serve(2, A);
     assertThat(hosts.get("a", "10.77.0.1", 8080)).isEqualTo("a");
@@ -412,6 +421,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void trafficPassesTheNftablesFirewallOfAnEngineWhoseNetworksAreUnprotected() throws Exception {
     engineFirewall("accept");
     serve(2, A, B);
@@ -456,6 +466,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void theClientsAddressIsKeptWhereItsNodeRunsTheTask() throws Exception {
     serve(2, A);
     assertThat(hosts.get("ext", "10.77.0.1", 8080, "/cgi-bin/who")).contains("10.77.0.200");
@@ -463,6 +474,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void theHostForgetsConnectionsToPublishedPortsSoonAfterTheirEnd() throws Exception {
     serve(2, A, B);
     hosts.answers("ext", "10.77.0.1", 8080, 4);
@@ -472,6 +484,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aNodeIsReachedByAnAddressThatAnotherNodeHadAMomentAgo() throws Exception {
     assertThat(hosts.get("h2", A, 80)).isEqualTo("a");
     Overlay taken = new Overlay(VNI, SUBNET, NODE2, remotes(2, B));
@@ -482,6 +495,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aTaskReachesItsNodeAtOnceAfterARestartHasCorrectedTheLinkAddressOfTheBridge()
       throws Exception {
     hosts.serve("h1");
@@ -496,6 +510,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aBridgeThatAnEngineHasMadeInPlaceOfOursBecomesPartOfTheOverlay() throws Exception {
     serve(2, A, B);
     String anew = "ip link del $0; ip link add $0 type bridge; ip addr add $1/24 dev $0";
@@ -531,6 +546,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aTableWithTheMapsOfVersion020IsReplaced() throws Exception {
     serve(2, A, B);
     String table =
@@ -551,6 +567,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void theCheckAtTheStartChangesNothingAndTheMostSlotsAreReadBack() throws Exception {
     serve(2, A);
     apply(0, config(3, 0, IntStream.range(0, 200).mapToObj(Ip.parse("10.0.9.20")::plus).toList()));
@@ -563,6 +580,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void externalChangesToRulesAndNeighboursAreDetectedAndRepaired() throws Exception {
     serve(2, A, B);
     hosts.run("h1", "nft", "delete", "element", "ip", "swarm4j", "published", "{ 6 . 8080 }");
@@ -578,6 +596,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void detachedDevicesAndBrokenBridgesAreDetectedAndRepaired() throws Exception {
     serve(2, A, B);
     hosts.run("h1", "ip", "link", "set", "s4jx4097", "nomaster");
@@ -647,6 +666,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void foreignRulesAreLeftAloneAndOursGoWithoutATrace() throws Exception {
     hosts.run("h1", "nft", "add", "table", "ip", "foreign");
     serve(2, A, B);
@@ -657,6 +677,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aTaskThatIsGoneDoesNotStopTheRest() throws Exception {
     serve(2, A, B);
     KernelConfig next = config(3, 0, List.of(B));
@@ -673,6 +694,7 @@ class KernelPlaneTest {
   }
 
   @Test
+  @Tag("engines")
   void aFailureInTheMiddleIsMadeGoodByTheNextConfiguration() throws Exception {
     serve(2, A, B);
     hosts.run("h1", "nft", "delete", "table", "ip", "swarm4j");

@@ -58,6 +58,7 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("slow")
 @Timeout(60)
+@Tag("tools")
 class RatisBehaviourTest {
   /**
    * How long a test waits to confirm that Ratis does not do something. A slow machine cannot make a

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("integration")
 @Timeout(300)
+@Tag("tools")
 class ImageStoreStubTest {
   private static final String APP = "127.0.0.1:5000/app";
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("integration")
 @Timeout(180)
+@Tag("engines")
 class HostWatchTest {
   private static final String BURST =
       "for i in $(seq 0 9999); do echo route add 198.18.$((i / 250)).$((i % 250)) dev eth0; done"

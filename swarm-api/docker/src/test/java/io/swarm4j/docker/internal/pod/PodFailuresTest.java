@@ -120,6 +120,7 @@ class PodFailuresTest {
   }
 
   @Test
+  @Tag("engines")
   void aSessionThatFailsToStartRemovesItsAnchor() {
     proxy.rule(request -> request.contains("/volumes?") ? Fate.CUT_BEFORE : Fate.PASS);
 
@@ -143,6 +144,7 @@ class PodFailuresTest {
   }
 
   @Test
+  @Tag("engines")
   void anAnchorOutlivesItsConnectionAndIsReconnected() throws Exception {
     EngineSession session = remoteSession("cut", Anchor.GRACE);
     session.losses().watch(session.anchor(), Set::of);
@@ -175,6 +177,7 @@ class PodFailuresTest {
 
   @ParameterizedTest
   @CsvSource({"kill, was stopped", "rm --force, anchor container was"})
+  @Tag("engines")
   void aLostAnchorIsReportedAndReplaced(String command, String cause) throws Exception {
     EngineSession session = newSession("lost", Anchor.GRACE);
     session.awaitAnchor();
@@ -191,6 +194,7 @@ class PodFailuresTest {
   }
 
   @Test
+  @Tag("engines")
   void closingAFaultThrowsOnlyIfALossHasEndedIt() {
     Swarm swarm = startSwarm();
     swarm.services().apply(sleeper());
@@ -212,6 +216,7 @@ class PodFailuresTest {
   }
 
   @Test
+  @Tag("engines")
   void aPortThatCouldNotBeOpenedDoesNotCountAsOpen() throws IOException {
     EngineSession session = newSession("listen", Anchor.GRACE);
     HelperContainer helper = resources.own(session.start(session.helper("front"), Map.of()));
@@ -223,6 +228,7 @@ class PodFailuresTest {
   }
 
   @Test
+  @Tag("engines")
   void theSlotsOfARemovedServiceAreForgotten() {
     View empty = View.of(1, List.of());
     Pods pods = new Pods(tools, null, () -> empty, null);
@@ -234,6 +240,7 @@ class PodFailuresTest {
   }
 
   @Test
+  @Tag("engines")
   void aHelperKeepsItsPrivilegesAfterAnUnrelatedFailure() {
     AtomicBoolean failed = new AtomicBoolean();
     proxy.rule(
@@ -252,6 +259,7 @@ class PodFailuresTest {
   }
 
   @Test
+  @Tag("engines")
   void aFrontWhoseHelperHasExitedIsReplaced() {
     Swarm swarm = startSwarm();
     swarm.networks().create(NetworkSpec.overlay("back"));
