@@ -9,7 +9,7 @@ on:
   workflow_call: # The release workflow runs these jobs first.
     inputs:
       weekly:
-        description: Also runs the variants that otherwise run only once a week.
+        description: Also runs the exhaustive variants.
         type: boolean
         default: false
 

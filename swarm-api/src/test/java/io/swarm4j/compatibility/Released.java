@@ -42,7 +42,10 @@ record Released(String version) {
     return all().subList(0, 2);
   }
 
-  /** Returns the first release with the level and the latest one, or weekly also those between. */
+  /**
+   * Returns the first release with the level and the latest one, or in the exhaustive check also
+   * those between.
+   */
   private static List<Released> sinceLevel(int level) {
     List<Released> releases = all().subList(level - 1, all().size());
     return Repetitions.of(Stream.of(releases.get(0), LATEST).distinct().toList(), releases);

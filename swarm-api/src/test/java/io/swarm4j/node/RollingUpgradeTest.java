@@ -206,8 +206,8 @@ class RollingUpgradeTest {
   }
 
   /**
-   * Returns the releases to upgrade from. The default is the newest release, and weekly also the
-   * oldest, so that the test does not take longer with each release.
+   * Returns the releases to upgrade from. The default is the newest release, and in the exhaustive
+   * check also the oldest, so that the test does not take longer with each release.
    */
   static List<String> releases() {
     return List.of(

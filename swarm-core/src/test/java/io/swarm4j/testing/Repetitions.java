@@ -2,7 +2,7 @@ package io.swarm4j.testing;
 
 /**
  * Chooses how often a test repeats the same check, such as with more seeds or older versions. The
- * weekly workflow sets {@code SWARM4J_WEEKLY=true}, which child processes inherit.
+ * exhaustive check sets {@code SWARM4J_WEEKLY=true}, which child processes inherit.
  */
 public final class Repetitions {
   private Repetitions() {}

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Runs the runtime contract tests for the containers of tests, over TLS, and weekly over the
- * socket. This class is in the contract's package in order to replace the tests whose subject
- * differs.
+ * Runs the runtime contract tests for the containers of tests, over TLS, and in the exhaustive
+ * check over the socket. This class is in the contract's package in order to replace the tests
+ * whose subject differs.
  */
 @Tag("integration")
 @Tag("engines")

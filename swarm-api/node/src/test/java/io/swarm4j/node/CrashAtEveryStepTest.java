@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Kills members at each step of an operation, and checks that they continue from what is on their
  * disks. By default, the middle one of each operation's {@link CrashImages} is started. {@code
- * -Dswarm4j.crash.images=1000} starts all of them, as the weekly workflow does.
+ * -Dswarm4j.crash.images=1000} starts all of them, as the exhaustive check does.
  */
 @Tag("slow")
 @Timeout(3600)

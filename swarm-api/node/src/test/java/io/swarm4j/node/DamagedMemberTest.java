@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Empties, cuts and removes the files of a stopped member whose log has been compacted. By default,
- * only the files with the vote, the voters and the digest are emptied. The weekly workflow tries
+ * only the files with the vote, the voters and the digest are emptied. The exhaustive check tries
  * everything.
  */
 @Tag("slow")

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Makes the starts of threads in Swarm4J, Ratis and gRPC fail in turn, and prints the list of their
  * places. By default, only the starts in the table below fail. {@code -Dswarm4j.failing.starts=.*}
- * selects all starts, as the weekly workflow does.
+ * selects all starts, as the exhaustive check does.
  */
 @Tag("slow")
 @Timeout(3600)

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Makes the writes, syncs and renames of a manager fail in turn. By default, only the calls and
  * occurrences in the table below fail. {@code -Dswarm4j.failing.calls=.*} selects all calls, as the
- * weekly workflow does.
+ * exhaustive check does.
  */
 @Tag("integration")
 @Timeout(3600)

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs a short version of {@code examples/run cluster-faults}. The weekly run injects each kind of
- * fault once. The usual run leaves out upgrades, lost and copied disks, changed addresses, resizing
- * and restores, which restart many JVMs and have tests of their own in the modules of the product.
+ * Runs a short version of {@code examples/run cluster-faults}. The exhaustive check injects each
+ * kind of fault once. The usual run leaves out upgrades, lost and copied disks, changed addresses,
+ * resizing and restores, which restart many JVMs and have tests of their own in the modules of the
+ * product.
  */
 @Tag("integration")
 class ClusterRunTest {
