@@ -7,6 +7,7 @@ import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.internal.admission.ReferenceWarnings;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.NetworkSpec;
@@ -557,7 +558,7 @@ class SingleWriterTest {
 
     sim.pass(Duration.ofMinutes(3));
     assertThat(running("db").id()).isNotEqualTo(first.id());
-    assertThat(level()).isEqualTo(upgrades ? 9 : level);
+    assertThat(level()).isEqualTo(upgrades ? FeatureLevel.LATEST : level);
     assertThat(sim.cluster().view().records("swarm4j.task-grant")).isEmpty();
   }
 
