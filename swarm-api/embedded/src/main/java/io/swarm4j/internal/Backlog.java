@@ -1,8 +1,8 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.internal.Footprint;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -10,34 +10,87 @@ import org.jspecify.annotations.Nullable;
  * Keeps the calls that wait for a slow leader from exhausting a follower's heap. An asynchronous
  * call must not block, and retains its data until it ends, so a new call has to be refused instead.
  *
- * <p>This class counts the pending requests of all scopes, and is thread-safe.
+ * <p>A call is refused only if the pending calls are large in relation to the free heap, and a
+ * garbage collection during their burst has left the heap full. Neither the application's data nor
+ * garbage is therefore enough for a refusal.
+ *
+ * <p>This class counts the pending calls of all scopes, and is thread-safe.
  */
 public final class Backlog {
+  /** The estimated heap that a pending call takes besides its data, in bytes. */
+  public static final int CALL_BYTES = 2048;
+
   /** This many requests may always be pending, so that a caller can still free memory. */
   private static final int ALWAYS_ACCEPTED = 16;
 
-  private final AtomicInteger pending = new AtomicInteger();
-  private final BooleanSupplier lacksMemory;
+  /** The pending bytes with which a burst begins. */
+  private static final long BURST_BYTES = 1 << 20;
 
-  Backlog(BooleanSupplier lacksMemory) {
-    this.lacksMemory = lacksMemory;
+  private final Heap heap;
+  private final BooleanSupplier isLeading;
+  private int requests;
+  private long bytes;
+
+  /** The number of collections when the current burst began, or -1 outside of a burst. */
+  private double collectionsBefore = -1;
+
+  Backlog(Heap heap, BooleanSupplier isLeading) {
+    this.heap = heap;
+    this.isLeading = isLeading;
   }
 
-  /** Counts a request until its stage completes, and returns that stage. */
-  <T> CompletionStage<T> track(CompletionStage<T> request) {
-    pending.incrementAndGet();
-    var unused = request.whenComplete((value, failure) -> pending.decrementAndGet());
-    return request;
+  /** Counts a request of the given size until its stage completes, and returns that stage. */
+  public <T> CompletionStage<T> track(long size, CompletionStage<T> request) {
+    return count(1, size, request);
+  }
+
+  /**
+   * Counts the size of a spec or of parameters until the call that retains them completes, and
+   * returns the stage of that call.
+   */
+  <T> CompletionStage<T> retain(@Nullable Object data, CompletionStage<T> call) {
+    return data == null || isShort() ? call : count(0, Footprint.ofValue(data), call);
+  }
+
+  private synchronized boolean isShort() {
+    return requests < ALWAYS_ACCEPTED;
+  }
+
+  private <T> CompletionStage<T> count(int number, long size, CompletionStage<T> stage) {
+    add(number, size);
+    var unused = stage.whenComplete((value, failure) -> add(-number, -size));
+    return stage;
+  }
+
+  private synchronized void add(int number, long size) {
+    requests += number;
+    bytes += size;
+    if (bytes < BURST_BYTES) {
+      collectionsBefore = -1;
+    } else if (collectionsBefore < 0) {
+      collectionsBefore = heap.collections();
+    }
   }
 
   /** Returns the failure for a call that would begin now, or null if the call may begin. */
   public @Nullable UnavailableException refusal() {
-    int requests = pending.get();
-    return requests >= ALWAYS_ACCEPTED && lacksMemory.getAsBoolean()
+    long pending = dangerousBytes();
+    return pending > 0 && !isLeading.getAsBoolean()
         ? new UnavailableException(
-            "the call was not sent, because "
-                + requests
-                + " requests are waiting for the leader and this manager's memory is nearly full; wait for your earlier calls, and try again")
+            "the call was not sent, because calls with "
+                + (pending >> 20)
+                + " MiB are waiting for the leader and this manager's memory is nearly full; wait for your earlier calls, and try again")
         : null;
+  }
+
+  /** Returns the size of the pending calls if they endanger the heap, and otherwise 0. */
+  private synchronized long dangerousBytes() {
+    boolean endangers =
+        !isShort()
+            && collectionsBefore >= 0
+            && heap.collections() >= collectionsBefore + 1
+            && heap.usedAfterCollection() >= Heap.FULL
+            && bytes > heap.freeBytes() / 2;
+    return endangers ? bytes : 0;
   }
 }

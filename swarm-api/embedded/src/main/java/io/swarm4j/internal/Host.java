@@ -117,7 +117,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
             options.audit());
     this.watches = new Watches(state, watchLoop, waiting, taskAccess);
     this.chain = new AdmissionChain(options, network, watchLoop);
-    this.backlog = new Backlog(() -> chain().isHeapFull() && !state.isLeading());
+    this.backlog = new Backlog(Heap.of(options.time()), state::isLeading);
     this.whole = this;
     this.scope = Scope.DEFAULT;
     this.scopeId = null;
@@ -269,6 +269,19 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   }
 
   /**
+   * Begins an API call that retains a spec or parameters, which count towards the {@link Backlog}.
+   */
+  public <T> CompletionStage<T> call(
+      Object data, Function<RequestContext, CompletionStage<T>> steps) {
+    return call(context -> retaining(data, steps.apply(context)));
+  }
+
+  @Override
+  public <T> CompletionStage<T> retaining(@Nullable Object data, CompletionStage<T> call) {
+    return backlog.retain(data, call);
+  }
+
+  /**
    * Returns a stage with the same result that runs {@code abandon} if the user stops waiting first,
    * for example by cancelling the stage.
    */
@@ -306,6 +319,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
           return warnings.during(() -> request.apply(tx));
         };
     return backlog.track(
+        Backlog.CALL_BYTES,
         chain.submit(context, whileAwaited, admitted -> state.submit(context, admitted)));
   }
 

@@ -1,6 +1,7 @@
 package io.swarm4j.server;
 
 import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.internal.Heap;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class Main implements Runnable {
 
   public static void main(String[] args) {
     System.setErr(LogOutput.to(System.err));
+    Heap.claim();
     System.exit(run(args));
   }
 

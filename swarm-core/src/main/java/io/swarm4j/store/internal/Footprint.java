@@ -57,6 +57,11 @@ public final class Footprint {
     return beyond(object, null);
   }
 
+  /** Returns the estimated size in bytes of a spec, or of a collection or map of such values. */
+  public static long ofValue(Object value) {
+    return walk(value, null);
+  }
+
   /**
    * Returns the estimated heap bytes of {@code object} that are not shared with {@code other},
    * which is another version of the same object.

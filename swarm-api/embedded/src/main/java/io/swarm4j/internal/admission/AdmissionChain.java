@@ -1,6 +1,7 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.agent.ExecSpec;
+import io.swarm4j.internal.Heap;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.SwarmOptions;
@@ -83,7 +84,7 @@ public final class AdmissionChain implements AutoCloseable {
   private final Loop timers;
   private final Time time;
   private final ClusterVolumes volumes;
-  private final HeapGuard heap;
+
   private final StoredBytes bytes;
   private final Eligibility eligibility;
 
@@ -129,11 +130,11 @@ public final class AdmissionChain implements AutoCloseable {
     this.turns = new ReviewQueue(timers);
     this.time = options.time();
     this.volumes = options.placement().volumes();
-    this.heap = HeapGuard.of(time);
+
     this.bytes =
         new StoredBytes(
             options.admission().stream().anyMatch(RestrictedProfile.class::isInstance),
-            heap,
+            new HeapGuard(time, Heap.of(time)),
             StateCapacity.of(time),
             eligibility);
   }
@@ -241,11 +242,6 @@ public final class AdmissionChain implements AutoCloseable {
   /** Checks whether the constraints and the custom filters allow the tasks of a spec on a node. */
   public boolean allows(ServiceSpec spec, Node node) {
     return eligibility.allows(spec, node);
-  }
-
-  /** Checks whether this process's heap is too full for requests that enlarge the state. */
-  public boolean isHeapFull() {
-    return heap.isFull();
   }
 
   StoredBytes storedBytes() {

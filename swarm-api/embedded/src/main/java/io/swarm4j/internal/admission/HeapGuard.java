@@ -1,40 +1,37 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.internal.Heap;
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.store.internal.HeapShare;
 import io.swarm4j.time.Time;
-import io.swarm4j.time.VirtualTime;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
-import java.lang.management.MemoryUsage;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.util.List;
-import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Rejects requests that would enlarge the state while the manager's heap is nearly full. This class
- * is thread-safe.
+ * Rejects requests that would enlarge the state while the manager's heap is nearly full.
+ *
+ * <p>A high usage may be garbage, and a forced collection would pause the application. The guard
+ * therefore waits for a collection that happens while the state grows. If that collection leaves
+ * the heap full, the state is limited to its size at that time plus an allowance. Removing objects
+ * thus makes room at once, without another collection.
+ *
+ * <p>This class is thread-safe.
  */
 final class HeapGuard {
-  private static final double MAX_FOR_SCOPES = 0.8;
+  /** Tenants are rejected earlier than the operator, so that the operator can still act. */
+  private static final double FULL_FOR_SCOPES = 0.8;
 
   /**
-   * The fraction of the heap above which the operator's requests are rejected. It is higher than
-   * the limit for tenants, so that the operator can still act when tenants are rejected.
+   * The time for which the result of a collection counts. The application may have dropped its data
+   * since, and without further growth no collection might ever show that.
    */
-  private static final double MAX_FOR_OPERATOR = 0.9;
-
-  private static final double NEARLY_EMPTY = 0.125;
-
-  private static final Duration COLLECTION_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration VALIDITY = Duration.ofSeconds(10);
 
   /**
-   * The growth in heap usage, as a fraction, after which the measurement from the last forced
-   * garbage collection is considered stale.
+   * The result from which a collection counts until the next one. Further growth would not be safe,
+   * and a heap that is so full is collected again after little allocation.
    */
-  private static final double MAX_DRIFT = 0.05;
+  private static final double EXHAUSTED = 0.97;
 
   /**
    * The number of bytes by which the swarm's state may still grow while the heap is full. This
@@ -43,84 +40,109 @@ final class HeapGuard {
    */
   private static final long ALLOWANCE = Runtime.getRuntime().maxMemory() / 200;
 
+  /** The growth of the usage after which a server collects again before the validity ends. */
+  private static final double MAX_DRIFT = 0.05;
+
+  /** The pause after measuring the state, as a multiple of the time that the measuring took. */
+  private static final int MEASURING_PAUSE = 20;
+
   private final Time time;
-  private final DoubleSupplier usage;
-  private final Runnable collector;
-  private long collectedAt;
-  private double live = -1;
-  private long grownWhileFull;
+  private final Heap heap;
+  private final Limit forScopes = new Limit(FULL_FOR_SCOPES);
+  private final Limit forOperator = new Limit(Heap.FULL);
 
-  /**
-   * Creates a guard.
-   *
-   * @param usage supplies the used fraction of the heap's old generation, including garbage
-   */
-  HeapGuard(Time time, DoubleSupplier usage, Runnable collector) {
+  /** The number of collections when the state began to grow in a crowded heap, or -1. */
+  private double collectionsBefore = -1;
+
+  private double collectionsSeen;
+
+  /** The lowest usage that has been seen since the last collection. */
+  private double live;
+
+  private MonotonicTime lastRequest;
+  private MonotonicTime validUntil;
+  private MonotonicTime nextMeasuring;
+  private long stateBytes;
+
+  HeapGuard(Time time, Heap heap) {
     this.time = time;
-    this.usage = usage;
-    this.collector = collector;
-  }
-
-  /**
-   * Returns a guard for this JVM's heap. Under virtual time the guard never rejects a request, so
-   * that a simulation depends only on its seed.
-   */
-  static HeapGuard of(Time time) {
-    return new HeapGuard(
-        time, time instanceof VirtualTime ? () -> 0 : HeapGuard::usage, System::gc);
-  }
-
-  /**
-   * Returns the used fraction of the heap. The memory pools are not inspected while the heap is
-   * nearly empty, which avoids starting JMX.
-   */
-  private static double usage() {
-    Runtime jvm = Runtime.getRuntime();
-    double ofHeap = (double) (jvm.totalMemory() - jvm.freeMemory()) / jvm.maxMemory();
-    return ofHeap < NEARLY_EMPTY ? ofHeap : Pools.usage();
+    this.heap = heap;
+    this.lastRequest = MonotonicTime.now(time);
+    this.validUntil = lastRequest;
+    this.nextMeasuring = lastRequest;
   }
 
   /**
    * Throws a {@link ConflictException} if the heap is too full for a request that enlarges the
-   * state.
+   * state. The suppliers are called only if the heap is nearly full.
    *
-   * @param growth supplies the growth of the state in bytes; called only if the heap is full
+   * @param growth supplies the growth of the state in bytes
+   * @param size supplies the size of the whole state in bytes, including that growth
    */
-  synchronized void requireRoom(String scope, LongSupplier growth) {
-    double max = scope.isEmpty() ? MAX_FOR_OPERATOR : MAX_FOR_SCOPES;
-    double used = usage.getAsDouble();
-    if (used < MAX_FOR_SCOPES) {
-      grownWhileFull = 0;
-    }
-    if (used < max) {
+  synchronized void requireRoom(String scope, LongSupplier growth, LongSupplier size) {
+    double used = heap.used();
+    if (used < FULL_FOR_SCOPES) {
+      collectionsBefore = -1;
+      liftLimitsAbove(used);
       return;
     }
-    long grown = Math.max(0, grownWhileFull + growth.getAsLong());
-    if (grown <= ALLOWANCE) {
-      grownWhileFull = grown;
+    long added = growth.getAsLong();
+    if (added <= 0) {
       return;
     }
-    if (staysAbove(max, used)) {
-      throw full();
+    Limit limit = scope.isEmpty() ? forOperator : forScopes;
+    observe();
+    if (used >= limit.fraction
+        && (!isRecent() || (live < limit.fraction && used > live + MAX_DRIFT))) {
+      heap.collect();
+      observe();
     }
+    if (live >= limit.fraction && (isRecent() || live >= EXHAUSTED)) {
+      long grown = measure(size, added);
+      if (limit.bytes < 0) {
+        limit.bytes = grown - added + ALLOWANCE;
+      }
+      if (grown > limit.bytes) {
+        throw full();
+      }
+    }
+    stateBytes += added;
   }
 
-  /** Checks whether the heap is too full even for the operator's requests. */
-  synchronized boolean isFull() {
-    double used = usage.getAsDouble();
-    return used >= MAX_FOR_OPERATOR && staysAbove(MAX_FOR_OPERATOR, used);
+  /** Notes the result of a collection that has happened since the previous request. */
+  private void observe() {
+    double collections = heap.collections();
+    if (collectionsBefore < 0) {
+      collectionsBefore = collections;
+      live = 0;
+    } else if (collections > collectionsSeen && collections >= collectionsBefore + 1) {
+      live = heap.usedAfterCollection();
+      validUntil = lastRequest.plus(VALIDITY);
+    }
+    live = Math.min(live, heap.used());
+    liftLimitsAbove(live);
+    collectionsSeen = collections;
+    lastRequest = MonotonicTime.now(time);
   }
 
-  /** Checks whether the usage reaches {@code max} even without garbage. */
-  private boolean staysAbove(double max, double used) {
-    if (live < 0
-        || time.nanoTime() - collectedAt > COLLECTION_INTERVAL.toNanos()
-        || (live < max && used > live + MAX_DRIFT)) {
-      collector.run(); // Collect first, so that garbage does not cause a rejection.
-      collectedAt = time.nanoTime();
-      live = usage.getAsDouble();
+  private boolean isRecent() {
+    return validUntil.isAfter(lastRequest);
+  }
+
+  private void liftLimitsAbove(double usage) {
+    forScopes.liftAbove(usage);
+    forOperator.liftAbove(usage);
+  }
+
+  /** Returns the size of the state with the request, which is estimated between measurements. */
+  private long measure(LongSupplier size, long added) {
+    MonotonicTime began = MonotonicTime.now(time);
+    if (!nextMeasuring.isAfter(began)) {
+      stateBytes = size.getAsLong() - added;
+      Duration pause = began.until(MonotonicTime.now(time)).multipliedBy(MEASURING_PAUSE);
+      nextMeasuring = began.plus(pause.compareTo(VALIDITY) < 0 ? pause : VALIDITY);
     }
-    return live >= max;
+    return stateBytes + added;
   }
 
   static ConflictException full() {
@@ -130,32 +152,21 @@ final class HeapGuard {
             + " asynchronous calls also use memory, so make fewer of them at once");
   }
 
-  /** Lazily looks up the heap's memory pools for long-lived objects. */
-  private static final class Pools {
-    /**
-     * The heap space that is kept free for temporary copies of a large request, in bytes. This
-     * reserve matters if the garbage collector lets the old generation fill the whole heap, which
-     * would leave no room for those copies.
-     */
-    private static final long HEADROOM = HeapShare.of(6, 0, 24 << 20);
+  /** The limit on the size of the state that applies from one fraction of the heap on. */
+  private static final class Limit {
+    final double fraction;
 
-    private static final List<MemoryPoolMXBean> TENURED =
-        ManagementFactory.getMemoryPoolMXBeans().stream()
-            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
-            .toList();
+    /** The allowed size of the state, or -1 until a collection has reached the fraction. */
+    long bytes = -1;
 
-    static double usage() {
-      double fullest = 0;
-      for (MemoryPoolMXBean pool : TENURED) {
-        MemoryUsage now = pool.getUsage();
-        if (now.getMax() > 0) {
-          fullest = Math.max(fullest, (double) now.getUsed() / now.getMax());
-          fullest =
-              Math.max(
-                  fullest, (double) (now.getUsed() + HEADROOM) / Runtime.getRuntime().maxMemory());
-        }
+    Limit(double fraction) {
+      this.fraction = fraction;
+    }
+
+    void liftAbove(double usage) {
+      if (usage < fraction) {
+        bytes = -1;
       }
-      return fullest;
     }
   }
 }

@@ -16,6 +16,7 @@ import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.EntrySize;
+import io.swarm4j.store.internal.Footprint;
 import io.swarm4j.store.internal.ScopePolicies;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -92,11 +93,29 @@ final class StoredBytes {
       }
       heap.requireRoom(
           name,
-          () -> growing.stream().mapToLong(each -> size(each.after()) - size(each.before())).sum());
+          () -> growing.stream().mapToLong(each -> size(each.after()) - size(each.before())).sum(),
+          () -> heapBytes(whole));
     }
     if (scope != null) {
       capacity.requireRoom(whole, name, own, onlyScalesDown);
     }
+  }
+
+  /** Estimates the heap that the specs, secrets, configs and records of all scopes take. */
+  private static long heapBytes(State whole) {
+    long bytes = recordBytes(whole.in(Scope.DEFAULT));
+    for (Scope scope : whole.scopes()) {
+      bytes += recordBytes(whole.in(scope.name()));
+    }
+    for (List<? extends StoreObject> objects :
+        List.of(whole.services(), whole.networks(), whole.secrets(), whole.configs())) {
+      bytes += objects.stream().mapToLong(Footprint::of).sum();
+    }
+    return bytes;
+  }
+
+  private static long recordBytes(State scope) {
+    return scope.recordBytes() + (long) RECORD_OVERHEAD * scope.recordCount();
   }
 
   private static boolean scalesDown(Change change) {
@@ -188,7 +207,7 @@ final class StoredBytes {
 
   Usage usage(State whole, Scope scope) {
     State own = whole.in(scope.name());
-    long stored = own.recordBytes() + (long) RECORD_OVERHEAD * own.recordCount();
+    long stored = recordBytes(own);
     for (Service service : own.services()) {
       for (StoredRecord ticket : CallQueue.tickets(own, service)) {
         stored += size(ticket);

@@ -46,7 +46,10 @@ public record JobsApi(Host host) implements Jobs {
   @Override
   public CompletionStage<JobRun> runAsync(String job, Map<String, String> parameters) {
     String trace = host.callContext().trace(job);
-    return host.submit(tx -> start(tx, findToCall(host, tx, job), parameters, trace));
+    return host.call(
+        parameters,
+        context ->
+            host.submit(context, tx -> start(tx, findToCall(host, tx, job), parameters, trace)));
   }
 
   /** Returns the total size in bytes of the names and values of a job run's parameters. */
@@ -109,6 +112,7 @@ public record JobsApi(Host host) implements Jobs {
   public CompletionStage<String> callAsync(
       String job, Map<String, String> parameters, Duration timeout) {
     return host.call(
+        parameters,
         context -> host.forUsers(JobCall.begin(host, context, job, parameters, timeout)));
   }
 

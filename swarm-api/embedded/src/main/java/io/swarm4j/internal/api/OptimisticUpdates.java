@@ -64,6 +64,11 @@ public final class OptimisticUpdates {
 
     /** Returns the newest state that this process has, without blocking. */
     View known();
+
+    /**
+     * Counts the memory of {@code data} as pending until the call completes, and returns the call.
+     */
+    <T> CompletionStage<T> retaining(@Nullable Object data, CompletionStage<T> call);
   }
 
   public OptimisticUpdates(Requests requests) {
@@ -117,8 +122,7 @@ public final class OptimisticUpdates {
                   }
                   return write.apply(tx);
                 });
-    return request(update, seen, call)
-        .thenCompose(compareAndSet)
+    return send(update, seen, call, compareAndSet)
         .whenComplete((value, failure) -> call.end(failure == null))
         .exceptionallyCompose(
             failure ->
@@ -128,25 +132,29 @@ public final class OptimisticUpdates {
   }
 
   /**
-   * Calls the user's update function with the spec {@code seen}, and returns a request that stores
+   * Calls the user's update function with the spec {@code seen}, and submits a request that stores
    * the function's result.
    *
-   * <p>If the function throws an exception, the returned request throws it later. The request runs
+   * <p>If the function throws an exception, the submitted request throws it later. The request runs
    * only if {@code seen} is still the current spec, so the caller never sees an exception that an
    * outdated spec has caused.
    */
-  private static <S, T> CompletionStage<Function<Transaction, T>> request(
-      Update<S, T> update, @Nullable S seen, UpdateCall call) {
+  private <S, T> CompletionStage<T> send(
+      Update<S, T> update,
+      @Nullable S seen,
+      UpdateCall call,
+      Function<Function<Transaction, T>, CompletionStage<T>> compareAndSet) {
     if (seen == null) {
-      return CompletableFuture.completedFuture(
+      return compareAndSet.apply(
           tx -> {
             throw new Outdated(update.read().apply(tx));
           });
     }
     try {
-      return update.write().apply(call.apply(update.change(), seen));
+      S wanted = call.apply(update.change(), seen);
+      return requests.retaining(wanted, update.write().apply(wanted).thenCompose(compareAndSet));
     } catch (RuntimeException | Error failure) {
-      return CompletableFuture.completedFuture(
+      return compareAndSet.apply(
           tx -> {
             throw failure;
           });

@@ -80,6 +80,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   @Override
   public CompletionStage<Service> createAsync(ServiceSpec spec) {
     return host.call(
+        spec,
         context ->
             ImagePins.resolve(
                 registry,
@@ -102,6 +103,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   public CompletionStage<Service> applyAsync(ServiceSpec spec) {
     ControllerGuard.refuseWrite();
     return host.call(
+        spec,
         context ->
             ImagePins.resolve(
                 registry,
@@ -231,6 +233,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   @SuppressWarnings("ReferenceEquality") // An unchanged service is the same object.
   public CompletionStage<Service> updateAsync(String service, long version, ServiceSpec spec) {
     return host.call(
+        spec,
         context ->
             ImagePins.resolve(
                 registry,

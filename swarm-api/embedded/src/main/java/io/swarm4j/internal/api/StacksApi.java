@@ -144,6 +144,7 @@ public record StacksApi(Host host) implements Stacks {
   private CompletionStage<Deployment> deployAsync(
       Stack stack, Leftovers leftovers, Consumer<String> log) {
     return host.call(
+        stack,
         context ->
             ImagePins.resolve(
                     host.registry(),

@@ -81,6 +81,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
 
   public CompletionStage<T> createAsync(S spec) {
     return submitAndShow(
+        spec,
         tx -> {
           if (latest(tx, nameOf(spec)) != null) {
             throw new ConflictException(
@@ -90,8 +91,8 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
         });
   }
 
-  private CompletionStage<T> submitAndShow(Function<Transaction, T> request) {
-    return host.call(context -> host.submit(context, request).thenApply(this::shown));
+  private CompletionStage<T> submitAndShow(Object data, Function<Transaction, T> request) {
+    return host.call(data, context -> host.submit(context, request).thenApply(this::shown));
   }
 
   /**
@@ -123,7 +124,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public CompletionStage<T> addVersionAsync(S spec) {
-    return submitAndShow(tx -> next(tx, spec));
+    return submitAndShow(spec, tx -> next(tx, spec));
   }
 
   private T next(Transaction tx, S spec) {
@@ -139,7 +140,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public CompletionStage<Rotation> rotateAsync(S spec, Duration timeout) {
-    return host.call(context -> rotate(context, spec, timeout));
+    return host.call(spec, context -> rotate(context, spec, timeout));
   }
 
   private CompletionStage<Rotation> rotate(RequestContext context, S spec, Duration timeout) {
@@ -177,6 +178,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   public CompletionStage<T> updateLabelsAsync(
       String key, long version, Map<String, String> labels) {
     return submitAndShow(
+        labels,
         tx -> {
           T present = lookup(tx, key);
           if (present.meta().version() != version) {

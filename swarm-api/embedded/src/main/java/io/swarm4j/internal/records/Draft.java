@@ -196,6 +196,11 @@ final class Draft {
     return again;
   }
 
+  /** Returns the size of the written values in bytes. */
+  int bytes() {
+    return bytes;
+  }
+
   boolean hasWrites() {
     return !steps.isEmpty();
   }

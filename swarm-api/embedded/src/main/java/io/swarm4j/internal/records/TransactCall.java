@@ -1,6 +1,7 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.SwarmTransaction;
+import io.swarm4j.internal.Backlog;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.api.ControllerGuard;
@@ -171,6 +172,9 @@ public final class TransactCall {
       call.end(false);
       result.complete(repeated(earlier, fingerprint));
     } else if (failure == null) {
+      if (conflicts == 0) {
+        var unused = host.backlog().track(Backlog.CALL_BYTES + draft.bytes(), result);
+      }
       commit(call, draft, fingerprint, new RetryGuard(host.options().time()));
     } else {
       call.end(false);

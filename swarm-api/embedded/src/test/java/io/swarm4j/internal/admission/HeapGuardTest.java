@@ -1,49 +1,106 @@
 package io.swarm4j.internal.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.internal.ScriptedHeap;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class HeapGuardTest {
   private static final long HEAP = Runtime.getRuntime().maxMemory();
+  private static final long LARGE = HEAP / 100;
 
   private final VirtualTime time = new VirtualTime(1);
-  private double live;
-  private double garbage;
-  private final HeapGuard guard = new HeapGuard(time, () -> live + garbage, () -> garbage = 0);
+  private final ScriptedHeap heap = new ScriptedHeap();
+  private final HeapGuard guard = new HeapGuard(time, heap);
+  private long state = HEAP / 10;
+
+  private boolean grows(String scope, long bytes) {
+    try {
+      guard.requireRoom(scope, () -> bytes, () -> state + bytes);
+      state += bytes;
+      return true;
+    } catch (ConflictException refused) {
+      assertThat(refused).hasMessageContaining("nearly full");
+      return false;
+    }
+  }
+
+  private void collectDuringGrowth(double live) {
+    heap.live = live;
+    assertThat(grows("", 1)).isTrue();
+    heap.collectNaturally();
+  }
 
   @Test
-  void garbageCausesNoRefusal() {
-    garbage = 0.95;
-    guard.requireRoom("acme", () -> HEAP / 100);
-    assertThat(garbage).isZero();
+  void garbageCausesNoRefusalEvenIfACollectionBeforeTheGrowthFoundItAlive() {
+    heap.live = 0.99;
+    heap.collectNaturally();
+    heap.dropAllBut(0.1);
+
+    for (int request = 0; request < 5; request++) {
+      assertThat(grows("acme", LARGE)).isTrue();
+    }
   }
 
   @Test
   void tenantsAreRefusedBeforeTheOperatorAndUntilThereIsRoom() {
-    live = 0.85;
-    guard.requireRoom("", () -> HEAP / 100);
-    assertThatThrownBy(() -> guard.requireRoom("acme", () -> HEAP / 100))
-        .hasMessageContaining("nearly full");
+    collectDuringGrowth(0.85);
 
-    live = 0.3;
-    garbage = 0.5;
+    assertThat(grows("", LARGE)).isTrue();
+    assertThat(grows("acme", LARGE)).isFalse();
+
+    heap.dropAllBut(0.3);
     time.advance(Duration.ofSeconds(11));
-    guard.requireRoom("acme", () -> HEAP / 100);
+    assertThat(grows("acme", LARGE)).isTrue();
   }
 
   @Test
   void aSmallSwarmKeepsWorkingInAHeapThatItsApplicationHasFilled() {
-    live = 0.95;
+    collectDuringGrowth(0.95);
+
     for (int request = 0; request < 4; request++) {
-      guard.requireRoom("", () -> HEAP / 1000);
+      assertThat(grows("", HEAP / 1000)).isTrue();
     }
 
-    assertThatThrownBy(() -> guard.requireRoom("", () -> HEAP / 500))
-        .hasMessageContaining("nearly full");
-    guard.requireRoom("", () -> -1);
+    assertThat(grows("", HEAP / 500)).isFalse();
+    assertThat(grows("", -1)).isTrue();
+  }
+
+  @Test
+  void neitherTimeNorFurtherCollectionsLetTheStateGrowInAnExhaustedHeap() {
+    collectDuringGrowth(0.98);
+    assertThat(grows("", HEAP / 250)).isTrue();
+
+    time.advance(Duration.ofHours(1));
+    assertThat(grows("", HEAP / 250)).isFalse();
+    heap.collectNaturally();
+    assertThat(grows("", HEAP / 250)).isFalse();
+  }
+
+  @Test
+  void removedObjectsMakeRoomWithoutACollection() {
+    collectDuringGrowth(0.98);
+    assertThat(grows("", LARGE)).isFalse();
+
+    state -= LARGE;
+
+    assertThat(grows("", LARGE)).isTrue();
+    assertThat(grows("", LARGE)).isFalse();
+  }
+
+  @Test
+  void aServerCollectsItsOwnHeapBeforeItDecides() {
+    heap.claimed = true;
+    heap.live = 0.95;
+    assertThat(grows("", LARGE)).isFalse();
+    assertThat(grows("", LARGE)).isFalse();
+    assertThat(heap.collections()).isOne();
+
+    heap.dropAllBut(0.3);
+    time.advance(Duration.ofSeconds(11));
+    assertThat(grows("", LARGE)).isTrue();
   }
 }
