@@ -384,6 +384,9 @@ public final class Swarm implements AutoCloseable {
    * Changes several objects atomically and at most once, without waiting for the commit. See {@link
    * #transact(String, Consumer)} for the details and the possible failures.
    *
+   * <p>One thread's calls whose functions read nothing are committed in the order of the calls. See
+   * {@code docs/records.md#the-order-of-asynchronous-transactions} in the manual for the limits.
+   *
    * @param requestId an id of 1 to 255 characters that makes the request safe to repeat
    * @param work the function that reads and writes through the transaction
    * @return a stage that completes with the revision of the commit

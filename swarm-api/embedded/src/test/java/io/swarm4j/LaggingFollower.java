@@ -98,6 +98,7 @@ public final class LaggingFollower implements AutoCloseable {
   private volatile boolean answering = true;
 
   private volatile int holdsFrom = Integer.MAX_VALUE;
+  private volatile Consumer<Transaction> rival;
   private final AtomicInteger sends = new AtomicInteger();
 
   public LaggingFollower(Time time) {
@@ -184,6 +185,16 @@ public final class LaggingFollower implements AutoCloseable {
     boolean answered = reachable && answering;
     if (reachable) {
       sends.incrementAndGet();
+      if (rival != null) {
+        leading
+            .manager()
+            .control()
+            .submit(
+                tx -> {
+                  rival.accept(tx);
+                  return true;
+                });
+      }
       CompletionStage<LeaderLink.Outcome> outcome =
           leaderHost
               .chain()
@@ -222,6 +233,11 @@ public final class LaggingFollower implements AutoCloseable {
                 failed.completeExceptionally(
                     new UnavailableException("the leader does not answer")));
     return failed;
+  }
+
+  /** Makes the leader run a competing change just before each write of the follower. */
+  public void beforeEachWrite(Consumer<Transaction> change) {
+    rival = change;
   }
 
   /** Drops the follower's requests until {@link #heal}. */

@@ -10,6 +10,7 @@ import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.api.Watches;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
+import io.swarm4j.internal.records.CommitOrder;
 import io.swarm4j.internal.workers.CallContext;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Scope;
@@ -63,6 +64,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   private final Watches watches;
   private final AdmissionChain chain;
   private final Backlog backlog;
+  private final CommitOrder commitOrder;
   private final PlacementModels placement;
   private final OptimisticUpdates updates = new OptimisticUpdates(this);
   private final StateAccess state;
@@ -118,6 +120,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     this.watches = new Watches(state, watchLoop, waiting, taskAccess);
     this.chain = new AdmissionChain(options, network, watchLoop);
     this.backlog = new Backlog(Heap.of(options.time()), state::isLeading);
+    this.commitOrder = new CommitOrder(watchLoop, taskAccess.results());
     this.whole = this;
     this.scope = Scope.DEFAULT;
     this.scopeId = null;
@@ -135,6 +138,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     this.watches = new Watches(whole.watches, state);
     this.chain = whole.chain;
     this.backlog = whole.backlog;
+    this.commitOrder = whole.commitOrder;
     this.whole = whole;
     this.scope = scope;
     this.scopeId = id;
@@ -321,6 +325,10 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     return backlog.track(
         Backlog.CALL_BYTES,
         chain.submit(context, whileAwaited, admitted -> state.submit(context, admitted)));
+  }
+
+  public CommitOrder commitOrder() {
+    return commitOrder;
   }
 
   public Backlog backlog() {

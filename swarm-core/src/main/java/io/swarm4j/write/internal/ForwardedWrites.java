@@ -98,7 +98,8 @@ public final class ForwardedWrites implements Reconciler {
    * Applies all writes of a forwarded request to {@code tx}, or rejects the request and writes
    * nothing.
    */
-  public Outcome apply(Transaction tx, Write request) {
+  public Outcome apply(Transaction tx, Write received) {
+    Write request = Overwrites.rebase(received, tx);
     long newest = tx.revision() - 1;
     StoredRecord receipt =
         request.hasReceipt() ? null : RequestReceipts.of(Scope.DEFAULT, request.number());

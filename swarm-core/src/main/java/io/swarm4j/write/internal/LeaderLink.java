@@ -1,5 +1,6 @@
 package io.swarm4j.write.internal;
 
+import io.swarm4j.model.RecordId;
 import io.swarm4j.store.LogEntry;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,8 @@ public interface LeaderLink {
    *     null for any other request
    * @param reads the queries that the request has made on the follower's copy of the state. The
    *     list is empty if the follower runs version 0.4.0
+   * @param overwrites the written records whose concurrent changes are no conflict, see {@link
+   *     Overwrites}
    */
   record Write(
       long base,
@@ -34,7 +37,17 @@ public interface LeaderLink {
       List<Long> expected,
       long number,
       @Nullable List<Premise> premises,
-      List<ValidatedRead> reads) {
+      List<ValidatedRead> reads,
+      List<RecordId> overwrites) {
+    public Write(
+        long base,
+        LogEntry changes,
+        List<Long> expected,
+        long number,
+        @Nullable List<Premise> premises,
+        List<ValidatedRead> reads) {
+      this(base, changes, expected, number, premises, reads, List.of());
+    }
 
     public Write(
         long base,
@@ -46,7 +59,7 @@ public interface LeaderLink {
     }
 
     Write reading(List<ValidatedRead> validated) {
-      return new Write(base, changes, expected, number, premises, validated);
+      return new Write(base, changes, expected, number, premises, validated, overwrites);
     }
 
     public Write(long base, LogEntry changes, List<Long> expected, long number) {
@@ -60,7 +73,8 @@ public interface LeaderLink {
      */
     Write stating(@Nullable Object result) {
       return result instanceof Premise.Stated stated
-          ? new Write(base, changes, expected, number, stated.premises(), reads)
+          ? new Write(
+              base, changes, expected, number, stated.premises(), reads, stated.overwrites())
           : this;
     }
 

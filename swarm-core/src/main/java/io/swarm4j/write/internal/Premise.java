@@ -29,6 +29,11 @@ public record Premise(Key key, long version) {
   public interface Stated {
     List<Premise> premises();
 
+    /** Returns the records that the request only sets, without depending on their former state. */
+    default List<RecordId> overwrites() {
+      return List.of();
+    }
+
     /**
      * Returns a copy of this result that has the revision at which the leader committed the
      * request. A follower computes the result before that commit, so it cannot know the revision in

@@ -88,7 +88,7 @@ public record RequestContext(
    * Makes the given future fail as soon as the caller of the API method stops waiting, because of
    * an interrupt, a timeout or a cancellation.
    */
-  void failWhenAbandoned(CompletableFuture<?> step) {
+  public void failWhenAbandoned(CompletableFuture<?> step) {
     // Unlike thenRun, anyOf unregisters itself when the step ends. The context would otherwise
     // retain
     // the step's outcome, which can refer to a copy of the state, until the whole call ends.

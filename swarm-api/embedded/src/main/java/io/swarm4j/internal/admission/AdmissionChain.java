@@ -229,6 +229,11 @@ public final class AdmissionChain implements AutoCloseable {
         .thenApply(left -> (ExecSpec) Objects.requireNonNull(left.get(0).after()));
   }
 
+  /** Returns whether a user's hook reviews requests, so that later requests may overtake them. */
+  public boolean reorders() {
+    return !hooks.areBuiltIn();
+  }
+
   /** Returns whether any admission hooks are configured. */
   public boolean hasHooks() {
     return !hooks.isEmpty();

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * applied any number of times.
  */
 final class Draft {
-  private static final int MAX_WRITES = 1_000;
-  private static final int MAX_BYTES = 1 << 20;
+  static final int MAX_WRITES = 1_000;
+  static final int MAX_BYTES = 1 << 20;
 
   /**
    * A deferred write. The user's transaction function only collects its writes as steps, and the
@@ -59,6 +59,13 @@ final class Draft {
   private final Fingerprint content = new Fingerprint();
   private final Map<Premise.Key, Premise> reads = new LinkedHashMap<>();
   private final Set<Premise.Key> targets = new LinkedHashSet<>();
+
+  /**
+   * The targets on whose former state a write depends, which is all but the records that are only
+   * set.
+   */
+  private final Set<Premise.Key> dependencies = new LinkedHashSet<>();
+
   private final List<Step> steps = new ArrayList<>();
   private final List<ServiceSpec> unresolved = new ArrayList<>();
   private final long seed;
@@ -134,6 +141,12 @@ final class Draft {
    * @param size the size of the written value in bytes
    */
   void write(Premise.Key target, int size, Step step) {
+    overwrite(target, size, step);
+    dependencies.add(target);
+  }
+
+  /** Adds a write like {@link #write}, which sets a record regardless of its former value. */
+  void overwrite(Premise.Key target, int size, Step step) {
     Check.of("transaction")
         .that(writes < MAX_WRITES, "writes", writes + 1, "at most " + MAX_WRITES + "; split it")
         .that(
@@ -142,7 +155,7 @@ final class Draft {
             (bytes + size) + " bytes",
             "at most " + MAX_BYTES + " bytes; split it")
         .orThrow();
-    amend(target, step);
+    addStep(target, step);
     writes++;
     bytes += size;
   }
@@ -153,6 +166,11 @@ final class Draft {
    * set the owner of the written object.
    */
   void amend(Premise.Key target, Step step) {
+    addStep(target, step);
+    dependencies.add(target);
+  }
+
+  private void addStep(Premise.Key target, Step step) {
     requireOpen();
     content.add(target.toString());
     targets.add(target);
@@ -171,6 +189,7 @@ final class Draft {
    */
   void restsOn(Premise.Key object) {
     targets.add(object);
+    dependencies.add(object);
   }
 
   private void writesIn(String scope) {
@@ -199,6 +218,32 @@ final class Draft {
   /** Returns the size of the written values in bytes. */
   int bytes() {
     return bytes;
+  }
+
+  int writes() {
+    return writes;
+  }
+
+  Set<Premise.Key> targets() {
+    return targets;
+  }
+
+  Set<Premise.Key> dependencies() {
+    return dependencies;
+  }
+
+  RequestContext context() {
+    return context;
+  }
+
+  /**
+   * Returns whether the leader would commit this draft in the order of the calls. A draft that has
+   * read something may have to be made again, and a registry or a hook may take any time to answer.
+   */
+  boolean keepsOrder() {
+    return reads.isEmpty()
+        && (unresolved.isEmpty() || host.registry() == ImageResolver.NONE)
+        && !host.chain().reorders();
   }
 
   boolean hasWrites() {

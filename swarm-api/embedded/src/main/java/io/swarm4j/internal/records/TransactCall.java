@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransactCall {
 
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  /** The pause before a commit is sent again. */
+  static final Duration PAUSE = Duration.ofMillis(100);
 
   private final Host user;
   private final Host host;
@@ -53,6 +54,7 @@ public final class TransactCall {
   private final CompletableFuture<Long> result = new CompletableFuture<>();
   private volatile @Nullable Throwable thrown;
   private volatile @Nullable Premise changedRead;
+  private CommitOrder.@Nullable Place place;
   private int conflicts;
   private boolean passedBarrier;
 
@@ -111,12 +113,21 @@ public final class TransactCall {
    * revision of the commit.
    */
   public CompletionStage<Long> start() {
+    return start(kind.equals(Receipts.OF_REQUESTS));
+  }
+
+  /**
+   * Starts the transaction after the current thread's pending ones.
+   *
+   * @param ordersLaterCalls whether the thread's next calls must also wait for this one
+   */
+  private CompletionStage<Long> start(boolean ordersLaterCalls) {
     return host.abandoning(
         host.forUsers(
             UpdateCall.send(
                 () -> {
                   host.watches().untilClosed(result);
-                  begin();
+                  guarded(() -> begin(ordersLaterCalls));
                   return result;
                 })),
         context::abandon);
@@ -133,7 +144,7 @@ public final class TransactCall {
       awaitBarrier();
     }
     try {
-      return host.join(start());
+      return host.join(start(false));
     } catch (SwarmException failure) {
       if (thrown instanceof RuntimeException own) {
         throw own;
@@ -172,10 +183,7 @@ public final class TransactCall {
       call.end(false);
       result.complete(repeated(earlier, fingerprint));
     } else if (failure == null) {
-      if (conflicts == 0) {
-        var unused = host.backlog().track(Backlog.CALL_BYTES + draft.bytes(), result);
-      }
-      commit(call, draft, fingerprint, new RetryGuard(host.options().time()));
+      new Commit(call, draft, fingerprint).begin();
     } else {
       call.end(false);
       failed(draft, failure, current);
@@ -214,14 +222,21 @@ public final class TransactCall {
             });
   }
 
-  private void begin() {
+  private void begin(boolean ordersLaterCalls) {
+    CommitOrder.Place own =
+        host.commitOrder()
+            .enter(host, context.actor(), ordersLaterCalls && !host.state().isLeading());
+    if (own != null) {
+      place = own;
+      var unused = result.whenComplete((revision, failure) -> own.leave());
+    }
     if (mayOverlookRepeat()) {
       var unused =
           host.state()
               .caughtUp()
               .whenComplete((done, failure) -> offLoop(() -> attempt(failure == null)));
     } else {
-      guarded(() -> attempt(false));
+      attempt(false);
     }
   }
 
@@ -264,50 +279,106 @@ public final class TransactCall {
     result.completeExceptionally(failure);
   }
 
-  private void commit(UpdateCall call, Draft draft, Payload fingerprint, RetryGuard guard) {
-    draft
-        .<Outcome>submit(pins -> tx -> write(tx, draft, pins, fingerprint, guard))
-        .whenComplete(
-            (outcome, failure) -> {
-              Throwable cause = failure == null ? null : Failures.cause(failure);
-              if (cause instanceof UnavailableException
-                  && !(cause instanceof OutcomeUnknownException)
-                  && !context.isExpired()
-                  && !context.isAbandoned()
-                  && !result.isDone()) {
-                host.watches()
-                    .loop()
-                    .schedule(PAUSE, () -> offLoop(() -> commit(call, draft, fingerprint, guard)));
-                return;
-              }
-              call.end(cause == null && outcome.revision() != 0);
-              if (cause != null) {
-                result.completeExceptionally(cause);
-              } else if (outcome.revision() != 0) {
-                result.complete(outcome.revision());
-              } else if (!context.mayRetry(++conflicts)) {
-                result.completeExceptionally(contended());
-              } else {
-                offLoop(() -> attempt(false));
-              }
-            });
+  /** Returns whether a commit that has failed for this reason can safely be sent again. */
+  static boolean isTransient(@Nullable Throwable failure) {
+    return failure instanceof UnavailableException && !(failure instanceof OutcomeUnknownException);
   }
 
-  private Outcome write(
-      Transaction tx, Draft draft, ImagePins pins, Payload fingerprint, RetryGuard guard) {
-    StoredRecord earlier = tx.record(receipt);
-    if (earlier != null) {
-      return new Outcome(repeated(earlier, fingerprint), List.of());
+  /** Commits the writes of one run of the user's function. */
+  private final class Commit implements PendingCommit {
+    private final UpdateCall call;
+    private final Draft draft;
+    private final Payload fingerprint;
+    private final RetryGuard guard = new RetryGuard(host.options().time());
+
+    Commit(UpdateCall call, Draft draft, Payload fingerprint) {
+      this.call = call;
+      this.draft = draft;
+      this.fingerprint = fingerprint;
     }
-    guard.requireNotCommitted(tx);
-    List<Premise> premises = draft.applyTo(tx, pins);
-    if (premises == null) {
-      changedRead = draft.firstChangedRead(tx);
-      return new Outcome(0, List.of());
+
+    void begin() {
+      if (conflicts == 0) {
+        var unused = host.backlog().track(Backlog.CALL_BYTES + draft.bytes(), result);
+      }
+      if (conflicts > 0 || place == null) {
+        send();
+        return;
+      }
+      // An abandoned call must release its data at once, even if its lane is stuck.
+      context.failWhenAbandoned(result);
+      var unused = result.whenComplete((revision, failure) -> call.end(false));
+      place.fill(this);
     }
-    tx.put(StoredRecord.of(user.scope(), kind, requestId, fingerprint));
-    guard.wrote(tx);
-    return new Outcome(tx.revision(), premises);
+
+    @Override
+    public Host host() {
+      return host;
+    }
+
+    @Override
+    public Draft draft() {
+      return draft;
+    }
+
+    @Override
+    public boolean isAwaited() {
+      return !context.isExpired() && !context.isAbandoned() && !result.isDone();
+    }
+
+    @Override
+    public void sendAlone() {
+      guarded(this::send);
+    }
+
+    private void send() {
+      draft
+          .<Outcome>submit(pins -> tx -> write(tx, pins))
+          .whenComplete(
+              (outcome, failure) -> {
+                Throwable cause = failure == null ? null : Failures.cause(failure);
+                if (isTransient(cause) && isAwaited()) {
+                  host.watches().loop().schedule(PAUSE, () -> offLoop(this::send));
+                } else {
+                  end(cause == null ? outcome.revision() : 0, cause);
+                }
+              });
+    }
+
+    @Override
+    public void end(long revision, @Nullable Throwable failure) {
+      call.end(revision != 0);
+      if (failure != null) {
+        result.completeExceptionally(failure);
+      } else if (revision != 0) {
+        result.complete(revision);
+      } else if (!context.mayRetry(++conflicts)) {
+        result.completeExceptionally(contended());
+      } else {
+        offLoop(() -> attempt(false));
+      }
+    }
+
+    @Override
+    public long writeTo(Transaction tx) {
+      return write(tx, ImagePins.NONE).revision();
+    }
+
+    private Outcome write(Transaction tx, ImagePins pins) {
+      StoredRecord earlier = tx.record(receipt);
+      if (earlier != null) {
+        return new Outcome(repeated(earlier, fingerprint), List.of());
+      }
+      guard.requireNotCommitted(tx);
+      List<Premise> premises = draft.applyTo(tx, pins);
+      if (premises == null) {
+        changedRead = draft.firstChangedRead(tx);
+        return new Outcome(0, List.of());
+      }
+      tx.put(StoredRecord.of(user.scope(), kind, requestId, fingerprint));
+      guard.wrote(tx);
+      return new Outcome(tx.revision(), premises);
+    }
   }
 
   private long repeated(StoredRecord earlier, Payload fingerprint) {

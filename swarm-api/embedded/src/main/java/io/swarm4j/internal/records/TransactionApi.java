@@ -97,7 +97,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
     Premise.Key key = records.key(name);
     StoredRecord record = records.encode(name, value);
     draft.content().add(record.value().bytes());
-    draft.write(
+    draft.overwrite(
         key,
         record.value().size(),
         (tx, ids, pins) -> {

@@ -105,7 +105,8 @@ public record ManagerRpcService(
             request.expected(),
             request.number(),
             request.premises(),
-            Objects.requireNonNullElse(request.reads(), List.of()));
+            Objects.requireNonNullElse(request.reads(), List.of()),
+            Objects.requireNonNullElse(request.overwrites(), List.of()));
     group.expediteCommitsTo(AuthInterceptor.CALLER.get().node());
     return early
         .decided()

@@ -24,7 +24,8 @@ public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
             write.expected(),
             write.number(),
             write.premises(),
-            write.reads());
+            write.reads(),
+            write.overwrites());
     CompletionStage<WriteOutcome> call = calls.write(request, limit);
     CompletableFuture<LeaderLink.Outcome> answer = new CompletableFuture<>();
     call.whenComplete(

@@ -16,6 +16,7 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.StoreObject;
@@ -374,6 +375,8 @@ public final class NodeProtocol {
    * @param reads the queries that the client's request made, each with a digest of its result. A
    *     follower with an earlier Swarm4J version sends none, and a leader with an earlier version
    *     ignores them
+   * @param overwrites the records that the request sets without having read them. A leader with an
+   *     earlier version ignores them, and refuses the write if such a record has changed
    */
   public record WriteRequest(
       long base,
@@ -381,7 +384,8 @@ public final class NodeProtocol {
       List<Long> expected,
       long number,
       @SinceLevel(3) @Nullable List<Premise> premises,
-      @SinceLevel(5) @Nullable List<ValidatedRead> reads) {}
+      @SinceLevel(5) @Nullable List<ValidatedRead> reads,
+      @SinceLevel(10) @Nullable List<RecordId> overwrites) {}
 
   /**
    * The leader's response to a {@link WriteRequest}, with which a follower has forwarded the

@@ -224,6 +224,7 @@ class WrongPeerTest {
             List.of(),
             1,
             null,
+            null,
             null);
 
     assertThat(refusalOf(write, follower).leader()).isEqualTo(leader.address());
