@@ -44,22 +44,22 @@ final class CommitBatch {
   }
 
   /**
-   * Adds a transaction of the same backend if it fits. A batch changes each spec at most once,
+   * Adds a transaction of the same scope if it fits. A batch changes each spec at most once,
    * because the admission checks see only the last change of a request.
    */
   boolean add(PendingCommit commit) {
-    Draft draft = commit.draft();
+    PendingCommit.Writes own = commit.writes();
     if (!commits.isEmpty()
-        && (!draft.context().actor().equals(commits.get(0).draft().context().actor())
-            || writes + draft.writes() > Draft.MAX_WRITES
-            || bytes + draft.bytes() > Draft.MAX_BYTES
-            || draft.dependencies().stream().anyMatch(specs::contains))) {
+        && (!commit.context().actor().equals(commits.get(0).context().actor())
+            || writes + own.count() > Draft.MAX_WRITES
+            || bytes + own.bytes() > Draft.MAX_BYTES
+            || own.dependencies().stream().anyMatch(specs::contains))) {
       return false;
     }
     commits.add(commit);
-    writes += draft.writes();
-    bytes += draft.bytes();
-    draft.dependencies().stream()
+    writes += own.count();
+    bytes += own.bytes();
+    own.dependencies().stream()
         .filter(key -> key.type() != Premise.Type.RECORD)
         .forEach(specs::add);
     return true;
@@ -74,13 +74,13 @@ final class CommitBatch {
   CompletionStage<List<Long>> submit() {
     CompletableFuture<@Nullable Void> abandoned = new CompletableFuture<>();
     for (PendingCommit commit : commits) {
-      var unused = commit.draft().context().abandoned().thenAccept(abandoned::complete);
+      var unused = commit.context().abandoned().thenAccept(abandoned::complete);
     }
-    RequestContext first = commits.get(0).draft().context();
+    RequestContext first = commits.get(0).context();
     RequestContext context =
         new RequestContext(first.actor(), first.time(), first.deadline(), abandoned);
     try {
-      return commits.get(0).host().admit(context, this::write).thenApply(Outcome::revisions);
+      return commits.get(0).submit(context, this::write).thenApply(Outcome::revisions);
     } catch (RuntimeException failure) {
       return CompletableFuture.failedFuture(failure);
     }
@@ -96,12 +96,12 @@ final class CommitBatch {
     int halvings = Math.min(Math.max(0, conflicts - 1), Integer.SIZE - 1);
     List<PendingCommit> taken = commits.subList(0, Math.max(1, commits.size() >> halvings));
     Set<Premise.Key> targets = new LinkedHashSet<>();
-    taken.forEach(commit -> targets.addAll(commit.draft().targets()));
+    taken.forEach(commit -> targets.addAll(commit.writes().targets()));
     List<Premise> premises = targets.stream().map(key -> key.asIn(tx)).toList();
     List<Long> revisions = new ArrayList<>();
     for (PendingCommit commit : taken) {
       revisions.add(commit.writeTo(tx));
-      commit.draft().dependencies().forEach(targets::remove);
+      commit.writes().dependencies().forEach(targets::remove);
     }
     return new Outcome(
         tx.revision(), revisions, premises, conflicts == 0 ? List.of() : records(targets));

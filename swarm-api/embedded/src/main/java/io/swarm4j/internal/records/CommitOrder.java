@@ -1,6 +1,6 @@
 package io.swarm4j.internal.records;
 
-import io.swarm4j.internal.Host;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Failures;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * transactions therefore form a <em>lane</em>, which has one request in flight. That request is a
  * {@link CommitBatch} of the transactions that have arrived during the previous one, so a call
  * waits for one more round trip at most while the lane is short. A transaction that cannot
- * {@linkplain Draft#keepsOrder keep its order} is sent alone after the earlier ones of its lane,
- * and holds up no later one.
+ * {@linkplain PendingCommit.Writes#keepOrder keep its order} is sent alone after the earlier ones
+ * of its lane, and holds up no later one.
  *
  * <p>This class is thread-safe. Its lock guards all lanes, and is not held while a request is
  * submitted or a call ends.
@@ -33,7 +33,7 @@ public final class CommitOrder {
   private static final int MAX_BATCH = 512;
 
   /** A thread has a lane for each tenant and each user, because a request can serve only one. */
-  private record Caller(Thread thread, Host host, String actor) {}
+  private record Caller(Thread thread, @Nullable ScopeId scope, String actor) {}
 
   private final Map<Caller, Lane> lanes = new HashMap<>();
   private final Loop timers;
@@ -55,8 +55,8 @@ public final class CommitOrder {
    * @param opens whether to create the lane if the thread has none. Otherwise the result is then
    *     null
    */
-  synchronized @Nullable Place enter(Host host, String actor, boolean opens) {
-    Caller caller = new Caller(Thread.currentThread(), host, actor);
+  synchronized @Nullable Place enter(@Nullable ScopeId scope, String actor, boolean opens) {
+    Caller caller = new Caller(Thread.currentThread(), scope, actor);
     Lane lane = opens ? lanes.computeIfAbsent(caller, Lane::new) : lanes.get(caller);
     if (lane == null) {
       return null;
@@ -81,7 +81,7 @@ public final class CommitOrder {
 
     /** Commits the call's transaction when its turn has come. */
     void fill(PendingCommit pending) {
-      boolean keepsOrder = pending.draft().keepsOrder();
+      boolean keepsOrder = pending.writes().keepOrder();
       synchronized (CommitOrder.this) {
         commit = pending;
         ordered = keepsOrder;
@@ -159,7 +159,7 @@ public final class CommitOrder {
 
     private void answered(List<Place> taken, List<Long> revisions, @Nullable Throwable failure) {
       Throwable cause = failure == null ? null : Failures.cause(failure);
-      boolean retries = TransactCall.isTransient(cause);
+      boolean retries = PendingCommit.isTransient(cause);
       List<Runnable> endings = new ArrayList<>();
       synchronized (CommitOrder.this) {
         for (int i = 0; i < taken.size(); i++) {
@@ -181,7 +181,7 @@ public final class CommitOrder {
         expire(endings);
       }
       if (retries) {
-        timers.schedule(TransactCall.PAUSE, () -> results.execute(this::resume));
+        timers.schedule(PendingCommit.PAUSE, () -> results.execute(this::resume));
       } else {
         resume();
       }

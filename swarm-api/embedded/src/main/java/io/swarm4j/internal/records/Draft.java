@@ -215,21 +215,8 @@ final class Draft {
     return again;
   }
 
-  /** Returns the size of the written values in bytes. */
-  int bytes() {
-    return bytes;
-  }
-
-  int writes() {
-    return writes;
-  }
-
-  Set<Premise.Key> targets() {
-    return targets;
-  }
-
-  Set<Premise.Key> dependencies() {
-    return dependencies;
+  PendingCommit.Writes writes() {
+    return new PendingCommit.Writes(writes, bytes, targets, dependencies, keepsOrder());
   }
 
   RequestContext context() {
@@ -240,7 +227,7 @@ final class Draft {
    * Returns whether the leader would commit this draft in the order of the calls. A draft that has
    * read something may have to be made again, and a registry or a hook may take any time to answer.
    */
-  boolean keepsOrder() {
+  private boolean keepsOrder() {
     return reads.isEmpty()
         && (unresolved.isEmpty() || host.registry() == ImageResolver.NONE)
         && !host.chain().reorders();

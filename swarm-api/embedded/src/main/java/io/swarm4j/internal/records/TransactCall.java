@@ -7,7 +7,6 @@ import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.api.ControllerGuard;
 import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.OutcomeUnknownException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoredRecord;
@@ -20,11 +19,11 @@ import io.swarm4j.write.internal.Premise;
 import io.swarm4j.write.internal.RequestContext;
 import io.swarm4j.write.internal.RetryGuard;
 import io.swarm4j.write.internal.WriteRefusal;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The steps of a call run sequentially, but not always on the same thread.
  */
 public final class TransactCall {
-
-  /** The pause before a commit is sent again. */
-  static final Duration PAUSE = Duration.ofMillis(100);
 
   private final Host user;
   private final Host host;
@@ -225,7 +221,7 @@ public final class TransactCall {
   private void begin(boolean ordersLaterCalls) {
     CommitOrder.Place own =
         host.commitOrder()
-            .enter(host, context.actor(), ordersLaterCalls && !host.state().isLeading());
+            .enter(host.scopeId(), context.actor(), ordersLaterCalls && !host.state().isLeading());
     if (own != null) {
       place = own;
       var unused = result.whenComplete((revision, failure) -> own.leave());
@@ -279,11 +275,6 @@ public final class TransactCall {
     result.completeExceptionally(failure);
   }
 
-  /** Returns whether a commit that has failed for this reason can safely be sent again. */
-  static boolean isTransient(@Nullable Throwable failure) {
-    return failure instanceof UnavailableException && !(failure instanceof OutcomeUnknownException);
-  }
-
   /** Commits the writes of one run of the user's function. */
   private final class Commit implements PendingCommit {
     private final UpdateCall call;
@@ -299,7 +290,7 @@ public final class TransactCall {
 
     void begin() {
       if (conflicts == 0) {
-        var unused = host.backlog().track(Backlog.CALL_BYTES + draft.bytes(), result);
+        var unused = host.backlog().track(Backlog.CALL_BYTES + writes().bytes(), result);
       }
       if (conflicts > 0 || place == null) {
         send();
@@ -312,13 +303,18 @@ public final class TransactCall {
     }
 
     @Override
-    public Host host() {
-      return host;
+    public Writes writes() {
+      return draft.writes();
     }
 
     @Override
-    public Draft draft() {
-      return draft;
+    public RequestContext context() {
+      return draft.context();
+    }
+
+    @Override
+    public <T> CompletionStage<T> submit(RequestContext shared, Function<Transaction, T> request) {
+      return host.admit(shared, request);
     }
 
     @Override
@@ -337,7 +333,7 @@ public final class TransactCall {
           .whenComplete(
               (outcome, failure) -> {
                 Throwable cause = failure == null ? null : Failures.cause(failure);
-                if (isTransient(cause) && isAwaited()) {
+                if (PendingCommit.isTransient(cause) && isAwaited()) {
                   host.watches().loop().schedule(PAUSE, () -> offLoop(this::send));
                 } else {
                   end(cause == null ? outcome.revision() : 0, cause);
