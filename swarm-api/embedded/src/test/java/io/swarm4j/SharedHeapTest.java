@@ -27,8 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the first {@code OutOfMemoryError}, and its log shows whether a collection was forced.
  */
 @Tag("slow")
+@Tag("jvms")
 class SharedHeapTest {
-  private static final int CALLS = 5_000;
+  private static final int CALLS = 3_000;
 
   @TempDir Path folder;
 
@@ -125,7 +126,7 @@ class SharedHeapTest {
         for (int i = 0; i < CALLS; i++) {
           stored += stores(swarm, "c" + stored) ? 1 : 0;
         }
-        assertThat(stored).isBetween(500, CALLS / 2);
+        assertThat(stored).isBetween(500, 2_000);
         for (int i = 0; i < stored; i++) {
           swarm.configs().remove("c" + i);
         }

@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
  * Keeps the calls that wait for a slow leader from exhausting a follower's heap. An asynchronous
  * call must not block, and retains its data until it ends, so a new call has to be refused instead.
  *
- * <p>A call is refused only if the pending calls are large in relation to the free heap, and a
- * garbage collection during their burst has left the heap full. Neither the application's data nor
- * garbage is therefore enough for a refusal.
+ * <p>A call is refused only if the pending calls are large in relation to the free heap, and the
+ * live data fills the heap. Neither the application's data nor garbage is therefore enough for a
+ * refusal. The live data is estimated as what the last collection has left, plus the calls that
+ * have begun since, because a burst can exhaust the heap between two collections.
  *
  * <p>This class counts the pending calls of all scopes, and is thread-safe.
  */
@@ -26,6 +27,12 @@ public final class Backlog {
   /** The pending bytes with which a burst begins. */
   private static final long BURST_BYTES = 1 << 20;
 
+  /** A collection before the burst counts up to this fraction, because its data may be gone. */
+  private static final double MAX_EARLIER_RESULT = 0.5;
+
+  /** The usage below which no estimate counts. Calls that share their data are overestimated. */
+  private static final double CROWDED = 0.75;
+
   private final Heap heap;
   private final BooleanSupplier isLeading;
   private int requests;
@@ -33,6 +40,9 @@ public final class Backlog {
 
   /** The number of collections when the current burst began, or -1 outside of a burst. */
   private double collectionsBefore = -1;
+
+  private double collectionsSeen;
+  private long bytesAtCollection;
 
   Backlog(Heap heap, BooleanSupplier isLeading) {
     this.heap = heap;
@@ -69,6 +79,8 @@ public final class Backlog {
       collectionsBefore = -1;
     } else if (collectionsBefore < 0) {
       collectionsBefore = heap.collections();
+      collectionsSeen = collectionsBefore;
+      bytesAtCollection = 0;
     }
   }
 
@@ -85,12 +97,24 @@ public final class Backlog {
 
   /** Returns the size of the pending calls if they endanger the heap, and otherwise 0. */
   private synchronized long dangerousBytes() {
-    boolean endangers =
-        !isShort()
-            && collectionsBefore >= 0
-            && heap.collections() >= collectionsBefore + 1
-            && heap.usedAfterCollection() >= Heap.FULL
-            && bytes > heap.freeBytes() / 2;
-    return endangers ? bytes : 0;
+    if (isShort() || collectionsBefore < 0) {
+      return 0;
+    }
+    double collections = heap.collections();
+    boolean collected = collections >= collectionsBefore + 1;
+    if (collected && collections > collectionsSeen) {
+      collectionsSeen = collections;
+      bytesAtCollection = bytes;
+    }
+    double used = heap.used();
+    if (used < CROWDED || bytes <= heap.freeBytes() / 4) {
+      return 0;
+    }
+    double left = heap.usedAfterCollection();
+    double live =
+        (collected ? left : Math.min(left, MAX_EARLIER_RESULT))
+            + (double) (bytes - bytesAtCollection) / heap.capacity();
+    // The newest calls are still in the young generation, so the estimate can exceed the usage.
+    return live >= (used >= Heap.FULL ? Heap.FULL : 1) ? bytes : 0;
   }
 }

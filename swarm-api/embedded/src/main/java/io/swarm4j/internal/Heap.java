@@ -37,6 +37,9 @@ public interface Heap {
   /** Returns the fraction that the last of these collections has left, at most {@link #used}. */
   double usedAfterCollection();
 
+  /** Returns the size of the space for long-lived objects in bytes. */
+  long capacity();
+
   /** Returns the bytes of the whole heap that long-lived objects do not occupy. */
   long freeBytes();
 

@@ -63,6 +63,15 @@ record JvmHeap(boolean appearsEmpty) implements Heap {
   }
 
   @Override
+  public long capacity() {
+    return Beans.TENURED.stream()
+        .mapToLong(pool -> pool.getUsage().getMax())
+        .filter(max -> max > 0)
+        .max()
+        .orElse(MAX_BYTES);
+  }
+
+  @Override
   public long freeBytes() {
     return MAX_BYTES - Beans.TENURED.stream().mapToLong(pool -> pool.getUsage().getUsed()).sum();
   }

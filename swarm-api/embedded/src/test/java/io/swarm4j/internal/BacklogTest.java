@@ -12,6 +12,7 @@ class BacklogTest {
     "large calls in a full heap,           1000,   60000, 0.95, true,  false, true",
     "small calls in the application's heap, 1000,    2048, 0.95, true,  false, false",
     "a heap that may be full of garbage,   1000,   60000, 0.95, false, false, false",
+    "a burst that outruns the collector,   9000,   60000, 0.85, false, false, true",
     "large calls that still fit,           9000,   60000, 0.85, true,  false, false",
     "a few very large calls,                 15, 6000000, 0.95, true,  false, false",
     "the leader,                           1000,   60000, 0.95, true,  true,  false"

@@ -35,8 +35,13 @@ public final class ScriptedHeap implements Heap {
   }
 
   @Override
+  public long capacity() {
+    return 1000 << 20;
+  }
+
+  @Override
   public long freeBytes() {
-    return (long) ((1 - used()) * (1000 << 20));
+    return (long) ((1 - used()) * capacity());
   }
 
   @Override
