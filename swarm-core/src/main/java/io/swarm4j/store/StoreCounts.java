@@ -12,15 +12,35 @@ import java.util.Map;
  * @param refusedWrites the number of writes that the manager has forwarded as a follower and that
  *     the leader has refused, by the name of the check. The manager retries such a write. This
  *     component exists since 0.6.0
+ * @param differingManagers the number of other managers whose state differed from this manager's
+ *     when they were last compared. This component exists since 0.10.0
  * @since 0.2.0
  */
 public record StoreCounts(
-    long commits, Duration commitTime, long elections, Map<String, Long> refusedWrites) {
+    long commits,
+    Duration commitTime,
+    long elections,
+    Map<String, Long> refusedWrites,
+    int differingManagers) {
   static final StoreCounts NONE = new StoreCounts(0, Duration.ZERO, 0);
 
   /** Creates the counters with a copy of {@code refusedWrites}. */
   public StoreCounts {
     refusedWrites = Map.copyOf(refusedWrites);
+  }
+
+  /**
+   * Creates the counters of a manager whose state differs from that of no other manager.
+   *
+   * @param commits the number of committed transactions
+   * @param commitTime the total duration of those transactions
+   * @param elections the number of times that the manager became the leader
+   * @param refusedWrites the number of refused writes, by the name of the check
+   * @since 0.6.0
+   */
+  public StoreCounts(
+      long commits, Duration commitTime, long elections, Map<String, Long> refusedWrites) {
+    this(commits, commitTime, elections, refusedWrites, 0);
   }
 
   /**

@@ -35,7 +35,8 @@ public interface NodeAccess {
 
   /**
    * Tests whether this node can connect to the other machines of the swarm. These connections are
-   * not covered when the data plane checks its own configuration.
+   * not covered when the data plane checks its own configuration. A manager also compares its state
+   * with the states of the other managers.
    */
   default CompletionStage<List<Diagnosis>> tryPeers() {
     return CompletableFuture.completedFuture(List.of());

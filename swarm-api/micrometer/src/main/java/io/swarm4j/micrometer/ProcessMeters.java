@@ -48,6 +48,11 @@ final class ProcessMeters {
           this,
           self -> self.counts().store().refusedWrites().getOrDefault(check.label(), 0L));
     }
+    meters.gauge(
+        "swarm.managers.differing",
+        Tags.empty(),
+        "Other managers whose state differs from this manager's at the same revision",
+        () -> counts().store().differingManagers());
     meters.bytes("swarm.store.size", "Size of this manager's files", () -> counts().diskBytes());
     count(
         meters,

@@ -717,10 +717,10 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Returns the problems of a swarm that still works. A manager reports each peer that is broken or
-   * at whose address another node answers, and a restored copy of its swarm that runs beside the
-   * original. A member of a cluster also reports too few live voters to survive a restart. The node
-   * also logs these problems if they last.
+   * Returns the problems of a swarm that still works. A manager reports each peer that is broken,
+   * whose state differs from its own, or at whose address another node answers, and a restored copy
+   * of its swarm that runs beside the original. A member of a cluster also reports too few live
+   * voters to survive a restart. The node also logs these problems if they last.
    *
    * @return a description of each problem, or an empty list if there is none
    * @since 0.6.0
@@ -734,6 +734,9 @@ public final class SwarmNode implements AutoCloseable {
       found.addAll(present.troubles().brokenPeers());
       found.addAll(part.misplacedPeers());
       found.addAll(part.rivals().conflicts());
+    }
+    if (part != null) {
+      part.comparison().differences().forEach(each -> found.add(each.toString()));
     }
     return found;
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.assembly;
 
+import io.swarm4j.Diagnosis;
 import io.swarm4j.Faults;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
@@ -51,6 +52,7 @@ import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.State;
+import io.swarm4j.store.StoreCounts;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
@@ -122,6 +124,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private final Loop watchLoop;
   private final EmbeddedNetwork network;
   private final Host host;
+  private final LocalComparisons comparisons;
   private volatile PreviousRun previousRun = new PreviousRun(null);
   private int lastAddress;
   private volatile boolean closed;
@@ -149,6 +152,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       }
       this.agentLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-agents"));
       this.watchLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-watch"));
+      this.comparisons = resources.own(new LocalComparisons(options, watchLoop));
       this.network = new EmbeddedNetwork(options, watchLoop, this::view);
       resources.own(network.lease());
       this.host = new Host(options, watchLoop, this, this, network);
@@ -204,6 +208,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
               network,
               options.placement(),
               first));
+      if (logs.get(i) instanceof ReplicatedLog) {
+        comparisons.add(options.managers().get(i), members.all().get(i).manager());
+      }
     }
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
     members.onElection(this::announceLeader);
@@ -479,6 +486,22 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     } else {
       agentLoop.schedule(POLL_INTERVAL, () -> awaitLeader(led, deadline));
     }
+  }
+
+  @Override
+  public CompletionStage<List<Diagnosis>> tryPeers() {
+    return comparisons.compare();
+  }
+
+  @Override
+  public StoreCounts counts() {
+    StoreCounts own = manager().store().counts();
+    return new StoreCounts(
+        own.commits(),
+        own.commitTime(),
+        own.elections(),
+        Map.of(),
+        comparisons.differingManagers());
   }
 
   @Override

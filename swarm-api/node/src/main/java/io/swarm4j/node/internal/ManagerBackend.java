@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Connects the public {@code Swarm} API to the manager of a node process. Reads use this manager's
@@ -104,13 +105,22 @@ record ManagerBackend(
 
   @Override
   public CompletionStage<List<Diagnosis>> tryPeers() {
-    return peers.run();
+    return peers
+        .run()
+        .thenCombine(
+            part.comparison().compare(),
+            (paths, states) -> Stream.concat(paths.stream(), states.stream()).toList());
   }
 
   @Override
   public StoreCounts counts() {
     StoreCounts own = manager().store().counts();
-    return new StoreCounts(own.commits(), own.commitTime(), own.elections(), forwarder.refusals());
+    return new StoreCounts(
+        own.commits(),
+        own.commitTime(),
+        own.elections(),
+        forwarder.refusals(),
+        part.comparison().differences().size());
   }
 
   @Override

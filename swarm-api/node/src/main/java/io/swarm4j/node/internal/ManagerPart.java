@@ -9,6 +9,7 @@ import io.swarm4j.assembly.internal.ManagerRoster;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.StateComparison;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.internal.assembly.Components;
@@ -64,6 +65,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.StateDigest;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
 import io.swarm4j.write.internal.ReadBarrier;
@@ -120,6 +122,7 @@ public final class ManagerPart implements AutoCloseable {
   private final ManagerHealth health;
   private final ProgressWatch progress;
   private final RivalGroups rivals;
+  private final StateComparison comparison;
   private final LeaderCalls calls;
   private final EarlyCalls early;
   private final AutoCloseable peerAuthorization;
@@ -156,6 +159,7 @@ public final class ManagerPart implements AutoCloseable {
       String incarnation,
       AuditTrail audit,
       LeaderCalls calls,
+      ManagerClient client,
       @Nullable HostDataPlane dataPlane,
       Consumer<FromManager> toSelf) {
     this.settings = settings;
@@ -225,10 +229,29 @@ public final class ManagerPart implements AutoCloseable {
       Loop checks = resources.own(group.loops().newLoop("swarm-" + name + "-health"));
       health = new ManagerHealth(probe, checks);
       progress = new ProgressWatch(new ProgressProbe(this, node, probe), checks);
+      comparison =
+          resources.own(
+              new StateComparison(
+                  name,
+                  manager.store(),
+                  manager.loop(),
+                  work,
+                  peer -> peer.id().equals(self),
+                  peer -> digestOf(peer, client)));
     } catch (Throwable failed) {
       Closeables.undoAfter(failed, resources::close);
       throw failed;
     }
+  }
+
+  private static CompletionStage<StateDigest> digestOf(Node peer, ManagerClient client) {
+    HostPort address = HostPort.parse(Objects.requireNonNull(peer.manager()).address());
+    return client.call(
+        peer.id(),
+        address,
+        NodeProtocol.DIGEST,
+        new NodeProtocol.DigestRequest(),
+        StateComparison.TIMEOUT);
   }
 
   private ManagerNetwork newNetwork(@Nullable HostDataPlane dataPlane) {
@@ -281,6 +304,7 @@ public final class ManagerPart implements AutoCloseable {
                     sessions,
                     names,
                     () -> audit.part(settings.hostname()),
+                    comparison,
                     this::learnPeer,
                     this::leader),
                 members));
@@ -308,6 +332,7 @@ public final class ManagerPart implements AutoCloseable {
   /** Replays the log and starts following it. Call this method after {@link #listen}. */
   void open() {
     manager.open();
+    comparison.start();
     manager.loop().execute(this::learnPeers);
   }
 
@@ -393,6 +418,10 @@ public final class ManagerPart implements AutoCloseable {
 
   public ManagerGroup group() {
     return group;
+  }
+
+  public StateComparison comparison() {
+    return comparison;
   }
 
   public RivalGroups rivals() {

@@ -4,6 +4,7 @@ import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.internal.Guests;
+import io.swarm4j.internal.StateComparison;
 import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.NetworkId;
@@ -28,6 +29,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.Answer;
 import io.swarm4j.node.internal.rpc.NodeProtocol.AuditRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
 import io.swarm4j.node.internal.rpc.NodeProtocol.DetachRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.DigestRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.DrainRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Drained;
@@ -45,6 +47,7 @@ import io.swarm4j.node.internal.rpc.NodeServer;
 import io.swarm4j.node.internal.rpc.StreamCalls;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.StateDigest;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.write.internal.LeaderLink;
 import java.util.List;
@@ -81,6 +84,7 @@ public record ManagerRpcService(
     SessionCalls sessions,
     Discovery names,
     Supplier<AuditReport.Part> audit,
+    StateComparison comparison,
     BiConsumer<NodeId, String> learned,
     Supplier<@Nullable String> leader)
     implements NodeServer.Calls {
@@ -277,6 +281,11 @@ public record ManagerRpcService(
   @Override
   public CompletionStage<AuditReport.Part> audit(AuditRequest request) {
     return CompletableFuture.completedFuture(audit.get());
+  }
+
+  @Override
+  public CompletionStage<StateDigest> digest(DigestRequest request) {
+    return comparison.digest();
   }
 
   @Override

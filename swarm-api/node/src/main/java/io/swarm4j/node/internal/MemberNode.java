@@ -903,6 +903,7 @@ public final class MemberNode implements AutoCloseable {
               incarnation,
               audit,
               calls,
+              client,
               dataPlane,
               MemberNode.this::handle);
       try {

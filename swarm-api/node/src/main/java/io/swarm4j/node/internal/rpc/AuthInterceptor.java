@@ -65,6 +65,7 @@ public final class AuthInterceptor implements ServerInterceptor {
           NodeProtocol.WRITES.getFullMethodName(),
           NodeProtocol.STREAMS.getFullMethodName(),
           NodeProtocol.AUDIT.getFullMethodName(),
+          NodeProtocol.DIGEST.getFullMethodName(),
           NodeProtocol.MANAGE.getFullMethodName());
 
   /**

@@ -23,6 +23,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.internal.StateDigest;
 import io.swarm4j.write.internal.Premise;
 import io.swarm4j.write.internal.ValidatedRead;
 import io.swarm4j.write.internal.WriteRefusal;
@@ -148,6 +149,13 @@ public final class NodeProtocol {
   /** Returns the audit trail of the called manager. Only managers may call this method. */
   static final MethodDescriptor<AuditRequest, AuditReport.Part> AUDIT =
       method("Audit", MethodType.UNARY, AuditRequest.class, AuditReport.Part.class);
+
+  /**
+   * Returns the digest of the called manager's newest state. Only managers may call this method. A
+   * manager before version 0.10.0 refuses it, so it needs no feature level.
+   */
+  public static final MethodDescriptor<DigestRequest, StateDigest> DIGEST =
+      method("Digest", MethodType.UNARY, DigestRequest.class, StateDigest.class);
 
   /** Resolves a service or task name on the networks of the caller's tasks. */
   public static final MethodDescriptor<Question, Answer> RESOLVE =
@@ -445,6 +453,9 @@ public final class NodeProtocol {
 
   /** A request for a manager's audit trail. */
   public record AuditRequest() {}
+
+  /** Asks a manager for the digest of its state. */
+  public record DigestRequest() {}
 
   /**
    * A request to resolve a name on behalf of a task.

@@ -9,6 +9,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromStream;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ToStream;
+import io.swarm4j.store.internal.StateDigest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -82,6 +83,8 @@ public final class NodeServer implements AutoCloseable {
 
     CompletionStage<AuditReport.Part> audit(NodeProtocol.AuditRequest request);
 
+    CompletionStage<StateDigest> digest(NodeProtocol.DigestRequest request);
+
     CompletionStage<NodeProtocol.Answer> resolve(NodeProtocol.Question question);
 
     ServerCallHandler<ToManager, FromManager> sessions();
@@ -124,6 +127,7 @@ public final class NodeServer implements AutoCloseable {
             .addMethod(NodeProtocol.IDENTIFY, unary(calls::identify, calls))
             .addMethod(NodeProtocol.DETACH, unary(calls::detach, calls))
             .addMethod(NodeProtocol.AUDIT, unary(calls::audit, calls))
+            .addMethod(NodeProtocol.DIGEST, unary(calls::digest, calls))
             .addMethod(NodeProtocol.RESOLVE, unary(calls::resolve, calls))
             .addMethod(NodeProtocol.SESSION, calls.sessions())
             .addMethod(NodeProtocol.STREAMS, calls.streams())
