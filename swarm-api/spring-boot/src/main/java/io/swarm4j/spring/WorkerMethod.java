@@ -344,7 +344,7 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
       values[argument.index()] =
           absent ? argument.absent() : argument.read(parameters.get(i), text);
     }
-    Object target = beans.getBean(bean);
+    Object target = SynchronousProxies.of(beans.getBean(bean), method);
     Method invocable = invocable(target);
     try {
       return defaults == null || omitted.isEmpty()

@@ -26,6 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.MethodBeforeAdvice;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.autoproxy.BeanNameAutoProxyCreator;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
@@ -34,6 +36,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 
 @Timeout(120)
 class BeanWorkersTest {
@@ -221,6 +224,35 @@ class BeanWorkersTest {
   static class WrongZone {
     @Cron(value = "@daily", zone = "Mars")
     void report() {}
+  }
+
+  abstract static class Sender {
+    @Job
+    public void send() {
+      throw new IllegalStateException("the mail server is down");
+    }
+  }
+
+  @Async
+  static class Mailer extends Sender {}
+
+  @EnableAsync
+  static class AsyncEnabled {}
+
+  @Test
+  void anInheritedJobOfAnAsyncBeanRunsInsideItsLeaseWithItsOtherAdvice() {
+    try (AnnotationConfigApplicationContext context = context(Mailer.class)) {
+      context.register(AsyncEnabled.class);
+      context.refresh();
+      BlockingQueue<String> advised = new LinkedBlockingQueue<>();
+      ((Advised) context.getBean("shop"))
+          .addAdvice(
+              (MethodBeforeAdvice) (method, arguments, target) -> advised.add(method.getName()));
+
+      assertThatThrownBy(() -> context.getBean(Swarm.class).jobs().call("send", Map.of(), LIMIT))
+          .hasMessageContaining("the mail server is down");
+      assertThat(advised).contains("send");
+    }
   }
 
   static class Asynchronous {
