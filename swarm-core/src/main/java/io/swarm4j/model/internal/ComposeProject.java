@@ -32,7 +32,7 @@ public final class ComposeProject {
 
   /**
    * The value of the label {@value #LABEL} for a service whose compose file specifies no restart
-   * policy. The tasks of such a service are not restarted.
+   * policy. The tasks of such a service are replaced only if an injected fault has killed them.
    */
   public static final String RESTART_UNSET = "restart-unset";
 
@@ -95,15 +95,26 @@ public final class ComposeProject {
 
   /**
    * Returns whether a finished task must be replaced although its restart policy says otherwise.
-   * This is the case if the task was killed and its service has the label value {@link
-   * #RESTART_KILLED}. A kill after a failed health check does not count.
+   * This is the case if an injected fault has killed a task without a policy. With the label value
+   * {@link #RESTART_KILLED}, any kill counts, except after a failed health check.
    */
   public static boolean replaces(ServiceSpec service, Task ended) {
+    Reason reason = ended.status().reason();
     TaskStatus.ContainerStatus container = ended.status().container();
-    return RESTART_KILLED.equals(service.labels().get(LABEL))
-        && container != null
-        && Integer.valueOf(KILLED).equals(container.exitCode())
-        && !(ended.status().reason() instanceof Reason.Unhealthy);
+    // An agent that finds an exited container at its start reports the exit code only in the
+    // reason.
+    boolean killed =
+        (reason instanceof Reason.Exited exit && exit.exitCode() == KILLED)
+            || (container != null && Integer.valueOf(KILLED).equals(container.exitCode()));
+    return TaskEnds.KILLED.equals(reason)
+        || (RESTART_KILLED.equals(service.labels().get(LABEL))
+            && killed
+            && !(reason instanceof Reason.Unhealthy));
+  }
+
+  /** Returns whether only an injected fault lets the swarm replace a task of the service. */
+  public static boolean lacksRestartPolicy(ServiceSpec service) {
+    return RESTART_UNSET.equals(service.labels().get(LABEL));
   }
 
   /** Replaces {@code localhost} and {@code 127.0.0.1} in a text by a host name. */

@@ -14,6 +14,12 @@ public final class TaskEnds {
   /** The reason for the exit of a task that an injected outage has killed. */
   public static final Reason OUTAGE = new Reason.Stopped("stopped by an injected outage");
 
+  /**
+   * The reason of a task that an injected fault has killed, if its compose file has no restart
+   * policy.
+   */
+  public static final Reason KILLED = new Reason.Stopped("killed by an injected fault");
+
   private TaskEnds() {}
 
   /**

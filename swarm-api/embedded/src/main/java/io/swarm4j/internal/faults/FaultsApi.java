@@ -307,7 +307,20 @@ final class FaultsApi implements TrackedFaults {
   }
 
   private void killTasks(String fault, List<LocalTask> victims) {
-    signals.kill(fault, victims);
+    View view = views.get();
+    List<TaskId> withoutPolicy =
+        victims.stream()
+            .map(victim -> view.task(victim.id()))
+            .filter(task -> task != null && ComposeProject.lacksRestartPolicy(view.specOf(task)))
+            .map(Task::id)
+            .toList();
+    outages.markKilled(withoutPolicy, true);
+    try {
+      signals.kill(fault, victims);
+    } catch (RuntimeException refused) {
+      outages.markKilled(withoutPolicy, false);
+      throw refused;
+    }
     release(victims);
   }
 

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,6 +67,11 @@ final class Outages {
     return (Container)
         Proxy.newProxyInstance(
             Container.class.getClassLoader(), types.toArray(Class<?>[]::new), gate);
+  }
+
+  /** Sets whether the exits of the tasks are reported as {@link TaskEnds#KILLED}. */
+  synchronized void markKilled(List<TaskId> tasks, boolean killed) {
+    tasks.stream().map(gates::get).filter(Objects::nonNull).forEach(gate -> gate.killed = killed);
   }
 
   private synchronized void forget(Gate gate) {
@@ -182,6 +188,8 @@ final class Outages {
     private volatile boolean wanted;
     private volatile boolean evicted;
 
+    private volatile boolean killed;
+
     Gate(LocalTask task) {
       this.task = task;
       this.started = admitted.thenCompose(now -> task.container().start());
@@ -189,7 +197,12 @@ final class Outages {
     }
 
     private Container.Exit explain(Container.Exit real) {
-      return evicted ? new Container.Exit(real.code(), false, "", TaskEnds.OUTAGE) : real;
+      if (evicted) {
+        return new Container.Exit(real.code(), false, "", TaskEnds.OUTAGE);
+      }
+      return killed && real.code() != 0
+          ? new Container.Exit(real.code(), false, real.message(), TaskEnds.KILLED)
+          : real;
     }
 
     CompletionStage<?> start() {
