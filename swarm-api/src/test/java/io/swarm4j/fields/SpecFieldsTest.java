@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * runtime. A component that does not belong in one of these places needs a reason in {@code
  * exceptions.tsv}.
  */
+@Tag("slow")
 class SpecFieldsTest {
   private static final List<Record> SAMPLES = SampleSpecs.all();
   private static final JavaClasses CODE =

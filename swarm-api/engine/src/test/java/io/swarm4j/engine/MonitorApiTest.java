@@ -17,12 +17,14 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the routes of a node's monitor port. */
 @Timeout(120)
+@Tag("slow")
 class MonitorApiTest {
   @TempDir private Path folder;
   private final Deque<AutoCloseable> open = new ArrayDeque<>();

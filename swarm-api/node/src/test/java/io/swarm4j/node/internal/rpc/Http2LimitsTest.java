@@ -33,12 +33,14 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the limits that a manager's port applies to a client without a certificate. */
+@Tag("slow")
 class Http2LimitsTest {
   private static final int TOO_MANY = MAX_STREAMS + 5;
   private static final int LARGE_TABLE = 1 << 20;
