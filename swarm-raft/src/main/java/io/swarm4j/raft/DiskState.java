@@ -175,7 +175,9 @@ final class DiskState {
       last = LogFiles.lastEntryOf(snapshot);
     }
     for (LogSegmentPath segment : files.segments()) {
-      LogFiles.read(segment, this::apply);
+      if (!files.conflicting().contains(segment)) {
+        LogFiles.read(segment, this::apply);
+      }
     }
   }
 

@@ -25,6 +25,9 @@ final class KeyRotation {
   /** Index of the last log entry that may be encrypted with a key older than the newest key. */
   private long lastIndexWithOldKey = -1;
 
+  /** The number of the key that encrypts the last applied entry. */
+  private int lastAppliedKey;
+
   KeyRotation(KeyVault vault, Seal seal) {
     this.vault = vault;
     this.seal = seal;
@@ -70,7 +73,8 @@ final class KeyRotation {
    * are kept until the last such entry has been removed from the log.
    */
   void applied(ByteBuffer entry, long index) {
-    if (Seal.dataKey(entry) < vault.ring().newest()) {
+    lastAppliedKey = Seal.dataKey(entry);
+    if (lastAppliedKey < vault.ring().newest()) {
       lastIndexWithOldKey = index;
     }
   }
@@ -89,7 +93,8 @@ final class KeyRotation {
    * firstIndex} have been removed from the log.
    */
   void compacted(long firstIndex) {
-    if (firstIndex > lastIndexWithOldKey) {
+    // Entries with an old key can follow a rotation, until the leader has used the new key.
+    if (firstIndex > lastIndexWithOldKey && lastAppliedKey == vault.ring().newest()) {
       vault.store(vault.ring().newestOnly());
       seal.use(vault.ring());
     }

@@ -1,5 +1,6 @@
 package io.swarm4j.raft;
 
+import io.swarm4j.raft.internal.ratis.LogTruncation;
 import io.swarm4j.raft.internal.ratis.VoteFile;
 import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.CorruptDataException;
@@ -9,9 +10,13 @@ import java.io.RandomAccessFile;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,12 +41,14 @@ import org.jspecify.annotations.Nullable;
  * @param segments the log segments, in index order
  * @param configuration the last applied configuration entry, or null if it is missing or damaged
  * @param end the last readable entry
+ * @param conflicting the segments that contradict the snapshot, in the order of their deletion
  */
 record LogFiles(
     @Nullable Path snapshot,
     List<LogSegmentPath> segments,
     @Nullable LogEntryProto configuration,
-    End end) {
+    End end,
+    List<LogSegmentPath> conflicting) {
 
   static final String SNAPSHOTS = "sm";
   static final String ENTRIES = "current";
@@ -68,8 +75,10 @@ record LogFiles(
    * @param index the index of the last entry, or -1 if the log is empty
    * @param file the segment or snapshot that contains that entry, relative to the group's directory
    * @param torn the newest segment if it has a torn tail, or else null
+   * @param shortenedName the right name of the newest segment if a crash has interrupted its
+   *     truncation, or else null
    */
-  record End(long index, String file, @Nullable OpenSegment torn) {}
+  record End(long index, String file, @Nullable OpenSegment torn, @Nullable String shortenedName) {}
 
   /**
    * Lists and verifies the group directory of a member that has been started before. Does not
@@ -102,8 +111,29 @@ record LogFiles(
     segments.sort(Comparator.comparing(LogSegmentPath::getStartEnd));
     Path snapshot = newestSnapshot(snapshotFolder(group));
 
-    LogFiles files =
-        new LogFiles(snapshot, segments, VoterFiles.read(group), end(group, snapshot, segments));
+    TermIndex covered = snapshot == null ? TermIndex.valueOf(0, -1) : lastEntryOf(snapshot);
+    ConflictingSegments conflicts = new ConflictingSegments(covered);
+    Map<Long, LogEntryProto> laterVoters = new HashMap<>();
+    LogEntryProto voters = VoterFiles.read(group);
+    End end =
+        end(
+            group,
+            snapshot,
+            segments,
+            (segment, entry) -> {
+              conflicts.add(segment, entry);
+              if (entry.hasConfigurationEntry() && entry.getIndex() > covered.getIndex()) {
+                laterVoters.put(entry.getIndex(), entry.toBuilder().clearTerm().build());
+              }
+            });
+    List<LogSegmentPath> conflicting = conflicts.inOrderOfDeletion();
+    if (voters != null && voters.getTerm() == 0 && conflicting.isEmpty()) {
+      // These voters came with a snapshot. Ratis does not start if the log has others at their
+      // index.
+      voters = laterVoters.getOrDefault(voters.getIndex(), voters);
+    }
+
+    LogFiles files = new LogFiles(snapshot, segments, voters, end, conflicting);
     try {
       files.requireNoGap(group);
     } catch (CorruptDataException gap) {
@@ -128,6 +158,18 @@ record LogFiles(
           segments.get(segments.size() - 1).getPath(),
           new IOException("entry " + torn.nextIndex() + " was confirmed, but cannot be read"));
     }
+  }
+
+  /** Completes a truncation that a crash has interrupted, and returns whether there was one. */
+  boolean completeTruncation(Path group) throws IOException {
+    String name = end.shortenedName();
+    if (name != null) {
+      Path newest = segments.get(segments.size() - 1).getPath();
+      Files.move(newest, newest.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
+      DirectorySync.sync(group.resolve(ENTRIES));
+    }
+    Files.deleteIfExists(LogTruncation.file(group));
+    return name != null;
   }
 
   /**
@@ -200,7 +242,13 @@ record LogFiles(
    * Reads all segments to find the last entry, and rejects truncated closed segments. Ratis itself
    * only logs a warning for a truncated segment, and deletes an empty segment.
    */
-  private static End end(Path group, @Nullable Path snapshot, List<LogSegmentPath> segments) {
+  private static End end(
+      Path group,
+      @Nullable Path snapshot,
+      List<LogSegmentPath> segments,
+      BiConsumer<LogSegmentPath, LogEntryProto> entries)
+      throws IOException {
+    String shortenedName = null;
     long index = snapshot == null ? -1 : lastEntryOf(snapshot).getIndex();
     String file = snapshot == null ? ENTRIES : group.relativize(snapshot).toString();
     OpenSegment torn = null;
@@ -211,13 +259,18 @@ record LogFiles(
       long[] bounds = bounds(segment);
       long last;
       if (bounds.length == 1) {
-        OpenSegment open = readOpen(segment, entry -> {});
+        OpenSegment open = readOpen(segment, entry -> entries.accept(segment, entry));
         torn = open.isTorn() ? open : null;
         last = open.nextIndex() - 1;
       } else {
-        last = bounds[0] + readClosed(segment, entry -> {}) - 1;
+        last = bounds[0] + readClosed(segment, entry -> entries.accept(segment, entry)) - 1;
         if (last < bounds[1]) {
-          throw DamageErrors.of(segment.getPath(), new IOException("it ends with entry " + last));
+          if (last < bounds[0]
+              || !segment.equals(segments.get(segments.size() - 1))
+              || !LogTruncation.beganAt(group, last + 1)) {
+            throw DamageErrors.of(segment.getPath(), new IOException("it ends with entry " + last));
+          }
+          shortenedName = "log_" + bounds[0] + "-" + last;
         }
       }
       if (last > index) {
@@ -225,7 +278,7 @@ record LogFiles(
         file = group.relativize(segment.getPath()).toString();
       }
     }
-    return new End(index, file, torn);
+    return new End(index, file, torn, shortenedName);
   }
 
   /**

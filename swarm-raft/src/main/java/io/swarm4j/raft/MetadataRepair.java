@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.raft.internal.ratis.VoteFile;
 import io.swarm4j.raft.internal.ratis.VoterFiles;
+import io.swarm4j.store.internal.DirectorySync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,9 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.util.FileUtils;
 import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +65,13 @@ final class MetadataRepair {
   static boolean run(Path group, Instant now, Supplier<List<RaftPeer>> certainVoters)
       throws IOException {
     LogFiles files = LogFiles.of(group);
+    if (files.completeTruncation(group)) {
+      files = LogFiles.of(group);
+    }
+    if (!files.conflicting().isEmpty()) {
+      dropConflictingSegments(group, files);
+      files = LogFiles.of(group);
+    }
     if (files.dropReplacedSegments(group)) {
       files = LogFiles.of(group);
     }
@@ -69,19 +79,37 @@ final class MetadataRepair {
     return files.snapshot() != null;
   }
 
-  private void repair(Instant now, Supplier<List<RaftPeer>> certainVoters) throws IOException {
+  private static void dropConflictingSegments(Path group, LogFiles files) throws IOException {
+    verifyVoteAndVoters(group);
+    DirectorySync.sync(group); // The rename that installed the snapshot may not be durable yet.
+    CleanStop.delete(group); // The log may become shorter than it was at the stop.
+    for (LogSegmentPath segment : files.conflicting()) {
+      LOG.warn(
+          "{} is deleted, because it belongs to a log that the leader's snapshot has replaced",
+          segment.getPath());
+      FileUtils.delete(segment.getPath());
+      DirectorySync.sync(group.resolve(LogFiles.ENTRIES));
+    }
+  }
+
+  private static void verifyVoteAndVoters(Path group) throws IOException {
     Path votes = group.resolve(LogFiles.ENTRIES).resolve(VoteFile.NAME);
     if (Files.notExists(votes)) {
       throw DamageErrors.missing(votes.toString());
     }
-    long term = VoteFile.readTerm(votes);
-    LogEntryProto original = VoterFiles.readOriginal(group);
-    if (term >= 0) {
+    if (VoteFile.readTerm(votes) >= 0) {
       CleanStop.verifyUnchanged(group, VoteFile.NAME);
     }
-    if (original != null) {
+    if (VoterFiles.readOriginal(group) != null) {
       CleanStop.verifyUnchanged(group, VoterFiles.NAME);
     }
+  }
+
+  private void repair(Instant now, Supplier<List<RaftPeer>> certainVoters) throws IOException {
+    verifyVoteAndVoters(group);
+    Path votes = group.resolve(LogFiles.ENTRIES).resolve(VoteFile.NAME);
+    long term = VoteFile.readTerm(votes);
+    LogEntryProto original = VoterFiles.readOriginal(group);
     files.dropTornTail(group);
     LogFiles.restoreSnapshots(group);
     repairDigests();
@@ -122,8 +150,7 @@ final class MetadataRepair {
   }
 
   private void scan(LogEntryProto entry) {
-    if (entry.getIndex() != nextIndex
-        || (entry.getIndex() == snapshot.getIndex() && entry.getTerm() != snapshot.getTerm())) {
+    if (entry.getIndex() != nextIndex) {
       votersInSnapshot = null; // The earlier entries are from before a snapshot that a leader sent.
     }
     nextIndex = entry.getIndex() + 1;

@@ -8,6 +8,7 @@ import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.raft.internal.ratis.Appenders;
 import io.swarm4j.raft.internal.ratis.DiskSpace;
 import io.swarm4j.raft.internal.ratis.Division;
+import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.State;
@@ -88,7 +89,7 @@ public final class RaftLog implements ReplicatedLog {
   RaftLog(RaftOptions options, boolean fixedVoters) {
     this.fixedVoters = fixedVoters;
     this.options = options;
-    this.seal = new Seal(options.keys().ring(), Chance.secure(), this::missingKeys);
+    this.seal = new Seal(options.keys().ring(), this::missingKeys, Chance.secure());
     this.proposals = new Proposals(this::send, seal, this::stepDown);
     this.changes = options.time().newThreads("swarm-raft-" + options.id() + "-members");
   }
@@ -116,7 +117,7 @@ public final class RaftLog implements ReplicatedLog {
     return seal.ring();
   }
 
-  private KeyRing missingKeys() {
+  private KeyRing missingKeys(int wanted) {
     Supplier<KeyRing> source = options.missingKeys();
     KeyRing known = options.keys().ring();
     if (source != null) {
@@ -124,6 +125,9 @@ public final class RaftLog implements ReplicatedLog {
         known = known.and(source.get());
       } catch (UnavailableException noAnswer) {
         throw new KeysUnavailableException(noAnswer);
+      }
+      if (!known.has(wanted) && wanted > 0 && wanted < known.newest()) {
+        throw new KeysUnavailableException(wanted);
       }
       options.keys().store(known);
     }

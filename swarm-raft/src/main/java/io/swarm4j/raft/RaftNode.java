@@ -15,6 +15,7 @@ import io.swarm4j.raft.internal.ratis.DurableReplies;
 import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.raft.internal.ratis.HostGuard;
 import io.swarm4j.raft.internal.ratis.LateEntries;
+import io.swarm4j.raft.internal.ratis.LeaderCallInterceptor;
 import io.swarm4j.raft.internal.ratis.LeaderWatch;
 import io.swarm4j.raft.internal.ratis.MemberWatch;
 import io.swarm4j.raft.internal.ratis.OpenConnections;
@@ -145,7 +146,13 @@ final class RaftNode implements AutoCloseable {
             this::compact);
     this.stateMachine =
         new ReplicaStateMachine(
-            replica, seal, snapshots, proposals, new KeyRotation(options.keys(), seal), events);
+            replica,
+            seal,
+            snapshots,
+            proposals,
+            new KeyRotation(options.keys(), seal),
+            events,
+            options.time());
   }
 
   /**
@@ -187,6 +194,7 @@ final class RaftNode implements AutoCloseable {
     DuplicateAppendFilter known = new DuplicateAppendFilter();
     DurableReplies durable = new DurableReplies();
     ThreadGroup threads = new ThreadGroup("swarm-raft-" + options.id());
+    LeaderCallInterceptor leaders = new LeaderCallInterceptor();
     StaleVoters votes = new StaleVoters();
     OpenConnections.Inbound inbound = new OpenConnections.Inbound();
     try {
@@ -202,20 +210,13 @@ final class RaftNode implements AutoCloseable {
               .setProperties(properties)
               .setParameters(
                   RatisSettings.parameters(
-                      options,
-                      appenders,
-                      votes,
-                      inbound,
-                      durable,
-                      watch,
-                      known,
-                      late,
-                      stateMachine.snapshotFailures()))
+                      options, appenders, leaders, votes, inbound, durable, watch, known, late))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setThreadGroup(threads)
               .build();
       server = built;
       durable.begin(built, group);
+      leaders.begin(built);
       votes.begin(built);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         registerPeers(tcp.addresses(), built.getServerRpc());
@@ -231,6 +232,9 @@ final class RaftNode implements AutoCloseable {
       addCleanup(reads::finish);
       quorum = new QuorumCheck(own, appenders, reads, watching);
       division = own;
+      if (stateMachine.isCatchingUp()) {
+        runOnNewThread("keys", stateMachine::awaitSnapshotKey);
+      }
       known.begin(own::lastCommitted);
       addCleanup(
           new MemberWatch(
@@ -399,6 +403,15 @@ final class RaftNode implements AutoCloseable {
     }
 
     @Override
+    public void keysMissing() {
+      Division own = division;
+      if (own != null && own.isLeader()) {
+        // Only another leader can supply the keys. The next attempt repeats a failed request.
+        var unused = transferLeadership(null);
+      }
+    }
+
+    @Override
     public void committedUpTo(long index) {
       mark.advanceTo(index);
     }
@@ -474,6 +487,14 @@ final class RaftNode implements AutoCloseable {
     ThreadWatch watch = threadWatch;
     if (hasFailed() || own == null || watch == null) {
       return Optional.empty();
+    }
+    if (stateMachine.needsSnapshot()) {
+      return Optional.of(
+          new Trouble(
+              Cause.BLOCKED,
+              "manager "
+                  + options.id()
+                  + " cannot decrypt its log, because the data key was rotated again before the manager could fetch it. The manager resumes when the leader has compacted its log. To repair it sooner, remove the node and let it join again"));
     }
     if (watch.isStuck()) {
       return Optional.of(
@@ -737,6 +758,7 @@ final class RaftNode implements AutoCloseable {
 
   private void close(RaftServer open) {
     late.dropFromNowOn();
+    stateMachine.leaderRequests().close();
     if (options.transport() instanceof RaftTransport.InJvm jvm) {
       // Leave the network first, because a closing server logs each incoming call as an error.
       jvm.network().leave(options.id(), open);

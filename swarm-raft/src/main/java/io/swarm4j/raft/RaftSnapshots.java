@@ -16,8 +16,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import org.apache.ratis.io.MD5Hash;
@@ -26,7 +24,9 @@ import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.StringUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -112,7 +112,7 @@ final class RaftSnapshots implements AutoCloseable {
   private final Supplier<Instant> clock;
   private final Runnable onTaken;
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
-  private final Queue<Path> replaced = new ConcurrentLinkedQueue<>();
+  private volatile @Nullable Path aside;
   private volatile @Nullable Path folder;
   private volatile @Nullable Path received;
   private long bytesSince;
@@ -162,10 +162,7 @@ final class RaftSnapshots implements AutoCloseable {
     Files.deleteIfExists(CommitMark.file(raft.getStorageDir().getRoot().toPath()));
   }
 
-  /**
-   * Deletes the incompletely received snapshots of a stopped member, which may have filled its
-   * disk.
-   */
+  /** Deletes the incompletely received snapshots of a member, which may fill its disk. */
   static void deleteIncomplete(Path group) throws IOException {
     for (Path file : FileTrees.list(group.resolve("tmp"))) {
       if (Files.isDirectory(file)) {
@@ -185,10 +182,11 @@ final class RaftSnapshots implements AutoCloseable {
   void prepareInstallation() {
     try {
       FileTrees.sync(Objects.requireNonNull(received));
-      if (!Files.notExists(folder())) {
-        Path aside = folder().resolveSibling(LogFiles.REPLACED + StringUtils.currentDateTime());
-        replaced.add(Files.move(folder(), aside, StandardCopyOption.ATOMIC_MOVE));
-      }
+      aside =
+          Files.move(
+              folder(),
+              folder().resolveSibling(LogFiles.REPLACED + StringUtils.currentDateTime()),
+              StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException failed) {
       // This aborts the installation, and the leader sends the snapshot again.
       throw new UncheckedIOException(failed);
@@ -203,18 +201,46 @@ final class RaftSnapshots implements AutoCloseable {
   }
 
   /**
-   * Deletes the snapshots that an installed snapshot has replaced. Only the oldest folder is
-   * deleted, because the next installation may have begun already.
+   * Moves the previous snapshots back if Ratis has failed to rename the received snapshot, and
+   * returns whether that was the case.
    */
-  void deleteReplaced() {
-    Path oldest = replaced.poll();
-    if (oldest != null) {
-      try {
-        LocalFiles.deleteTree(oldest);
-      } catch (IOException failed) {
-        LOG.warn("the replaced snapshots in {} were not deleted: {}", oldest, failed.toString());
-      }
+  boolean undoFailedInstallation() throws IOException {
+    if (!Files.notExists(folder())) {
+      return false;
     }
+    Files.move(Objects.requireNonNull(aside), folder(), StandardCopyOption.ATOMIC_MOVE);
+    return true;
+  }
+
+  /** Deletes the folders that installations have moved aside, unless one has a newer snapshot. */
+  void deleteReplaced() {
+    try {
+      for (Path other : FileTrees.list(folder().resolveSibling("."))) {
+        if (FileTrees.name(other).startsWith(LogFiles.REPLACED)
+            && FileTrees.list(other).stream().noneMatch(this::isNewerSnapshot)) {
+          syncInstalled();
+          LocalFiles.deleteTree(other);
+        }
+      }
+    } catch (IOException failed) {
+      LOG.warn(
+          "the replaced snapshots beside {} were not deleted: {}", folder(), failed.toString());
+    }
+  }
+
+  private boolean isNewerSnapshot(Path file) {
+    return SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(FileTrees.name(file)).matches()
+        && LogFiles.lastEntryOf(file).getIndex() > newestIndex();
+  }
+
+  synchronized boolean isWriting() {
+    return writing;
+  }
+
+  /** Checks the newest snapshot against its digest, which needs no key. */
+  boolean isIntact() throws IOException {
+    FileInfo file = Objects.requireNonNull(storage.getLatestSnapshot()).getFile();
+    return MD5FileUtil.computeMd5ForFile(file.getPath().toFile()).equals(file.getFileDigest());
   }
 
   /** Syncs the renaming with which Ratis has installed a snapshot from the leader. */

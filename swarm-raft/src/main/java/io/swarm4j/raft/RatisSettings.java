@@ -4,6 +4,7 @@ import io.swarm4j.raft.internal.jvm.JvmRpcType;
 import io.swarm4j.raft.internal.jvm.JvmServers;
 import io.swarm4j.raft.internal.ratis.AddresseeCheck;
 import io.swarm4j.raft.internal.ratis.Appenders;
+import io.swarm4j.raft.internal.ratis.LeaderCallInterceptor;
 import io.swarm4j.raft.internal.ratis.StaleVoters;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
 import io.swarm4j.store.internal.HeapShare;
@@ -179,6 +180,7 @@ final class RatisSettings {
   static Parameters parameters(
       RaftOptions options,
       Appenders appenders,
+      LeaderCallInterceptor leaders,
       StaleVoters votes,
       ServerTransportFilter connections,
       ServerInterceptor... interceptors) {
@@ -208,8 +210,9 @@ final class RatisSettings {
       GrpcConfigKeys.Server.setServicesCustomizer(
           parameters,
           (builder, types) -> {
-            // The first interceptor runs last, so only an authenticated manager gets a vote.
-            NettyServerBuilder server = outer.customize(builder.intercept(votes), types);
+            // The first interceptors run last, so they see only authenticated managers.
+            NettyServerBuilder server =
+                outer.customize(builder.intercept(leaders).intercept(votes), types);
             server.addTransportFilter(connections);
             List.of(interceptors).forEach(server::intercept);
             // The last interceptor runs first. An authority with a port is an address, not an id.

@@ -3,11 +3,12 @@ package io.swarm4j.raft;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.raft.internal.ratis.SnapshotFailures;
+import io.swarm4j.raft.internal.ratis.LeaderRequests;
 import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.seal.Seal;
+import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -24,6 +26,7 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.exceptions.ReadException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -48,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * calls it on its own threads, and a lock serializes the calls to the replica. After an entry fails
  * to apply, no later entry is applied.
  */
-final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFailures.Owner {
+final class ReplicaStateMachine extends BaseStateMachine implements LeaderRequests.Owner {
   /**
    * The associated data for encrypting log entries, which prevents other encrypted data from being
    * accepted as an entry.
@@ -67,7 +70,13 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
   private final Proposals proposals;
   private final KeyRotation rotation;
   private final Member member;
-  private final SnapshotFailures snapshotFailures;
+  private final LeaderRequests leaderRequests;
+
+  /**
+   * Held during each attempt to apply an entry or to load a snapshot, and during an installation.
+   */
+  private final ReentrantLock applying = new ReentrantLock();
+
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Object calls = new Object();
   private long revision;
@@ -75,7 +84,19 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
   private int featureLevel;
   private volatile @Nullable RaftStorage storage;
 
-  private volatile boolean awaitsKeys;
+  private volatile @Nullable KeysUnavailableException missingKey;
+
+  /** Whether the replica has yet to receive the newest snapshot on disk. */
+  private volatile boolean unloaded;
+
+  /** Whether Ratis has paused the state machine in the current installation. */
+  private boolean installing;
+
+  /** Whether an earlier snapshot was waiting for its key when the current installation began. */
+  private boolean wasPaused;
+
+  /** The thread of Ratis that has loaded a received snapshot. */
+  private @Nullable Thread loader;
 
   private volatile @Nullable Thread logWriter;
 
@@ -100,6 +121,9 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
      */
     void levelRaised(int level);
 
+    /** Called after each failed attempt to fetch a data key. */
+    void keysMissing();
+
     /** Called when Ratis cannot write the log. */
     void logFailed(Throwable cause);
 
@@ -113,19 +137,20 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
       RaftSnapshots snapshots,
       Proposals proposals,
       KeyRotation rotation,
-      Member member) {
+      Member member,
+      Time time) {
     this.replica = replica;
     this.seal = seal;
     this.snapshots = snapshots;
     this.proposals = proposals;
     this.rotation = rotation;
     this.member = member;
-    this.snapshotFailures = new SnapshotFailures(member::logFailed);
+    this.leaderRequests = new LeaderRequests(this, time, member::logFailed);
   }
 
   @Override
-  public SnapshotFailures snapshotFailures() {
-    return snapshotFailures;
+  public LeaderRequests leaderRequests() {
+    return leaderRequests;
   }
 
   /** Returns whether the reply to a write says that the replicas rejected the write. */
@@ -140,35 +165,136 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
     this.storage = storage;
     member.storageOpened(storage);
     snapshots.open(storage);
-    load();
+    try {
+      load();
+    } catch (KeysUnavailableException later) {
+      // The member has stopped between receiving a snapshot and fetching its key. A node can call
+      // the leader only after its log has opened.
+      if (!hasOtherVoters() || !snapshots.isIntact()) {
+        throw later;
+      }
+      unloaded = true;
+      setLastAppliedTermIndex(getLatestSnapshot().getTermIndex());
+    }
+    resume();
+  }
+
+  private boolean hasOtherVoters() throws IOException {
+    LogEntryProto voters = VoterFiles.read(folder());
+    return voters != null
+        && voters.getConfigurationEntry().getPeersList().stream()
+            .anyMatch(peer -> !peer.getId().equals(getId().toByteString()));
+  }
+
+  private Path folder() {
+    return Objects.requireNonNull(storage).getStorageDir().getRoot().toPath();
+  }
+
+  /** Loads a snapshot whose key was missing at the start. Blocks until the key has been fetched. */
+  void awaitSnapshotKey() {
+    var unused = applyAfterSnapshot(() -> ACCEPTED);
+  }
+
+  @Override
+  public boolean needsSnapshot() {
+    KeysUnavailableException missing = missingKey;
+    return missing != null && missing.isRetired();
+  }
+
+  @Override
+  public void deleteReceivedParts() throws IOException {
+    RaftSnapshots.deleteIncomplete(folder());
+  }
+
+  @Override
+  public boolean tryBeginInstallation(long committed) {
+    if (!applying.tryLock()) {
+      return false;
+    }
+    if (!halted && !snapshots.isWriting() && (missingKey != null || isIdle(committed))) {
+      return true;
+    }
+    applying.unlock();
+    return false;
+  }
+
+  /**
+   * Checks whether Ratis has nothing to apply or load. Shortly after {@link #reinitialize} returns,
+   * Ratis clears its request for a load, even if that request is for a second snapshot. It calls no
+   * method afterwards, but its thread then waits for the next commit.
+   */
+  private boolean isIdle(long committed) {
+    return !isPaused()
+        && getLastAppliedTermIndex().getIndex() >= committed
+        && (loader == null || loader.getState() == Thread.State.TIMED_WAITING);
+  }
+
+  private boolean isPaused() {
+    return getLifeCycleState() == LifeCycle.State.PAUSED;
   }
 
   @Override
   public void pause() {
     snapshots.prepareInstallation();
-    // The state machine is still paused if Ratis has failed to install the previous snapshot.
-    if (getLifeCycleState() != LifeCycle.State.PAUSED) {
+    installing = true;
+    wasPaused = isPaused();
+    if (!wasPaused) {
       getLifeCycle().transition(LifeCycle.State.PAUSING);
       getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
   }
 
+  private void resume() {
+    if (getLifeCycleState() != LifeCycle.State.RUNNING) {
+      getLifeCycle().transition(LifeCycle.State.STARTING);
+      getLifeCycle().transition(LifeCycle.State.RUNNING);
+    }
+  }
+
+  @Override
+  public void finishInstallation() {
+    if (!installing) {
+      return;
+    }
+    installing = false;
+    try {
+      if (!snapshots.undoFailedInstallation()) {
+        unloaded = true;
+        missingKey = null;
+        snapshots.rescan();
+        snapshots.syncInstalled();
+        snapshots.deleteReplaced();
+      } else if (!wasPaused) {
+        resume();
+      }
+    } catch (IOException failed) {
+      halted = true;
+      member.logFailed(failed);
+    }
+  }
+
+  @Override
+  public void endInstallation() {
+    applying.unlock();
+  }
+
   @Override
   public void reinitialize() throws IOException {
-    // Even a halted state machine must report the new snapshot. Ratis would otherwise wait for the
-    // entries that it has just deleted, and never close. If the rescan throws, Ratis closes itself.
-    snapshots.rescan();
-    snapshots.deleteReplaced();
-    snapshotFailures.installed();
     var unused =
         apply(
             () -> {
-              snapshots.syncInstalled();
               load();
+              loader = Thread.currentThread();
+              resume();
               return ACCEPTED;
             });
-    getLifeCycle().transition(LifeCycle.State.STARTING);
-    getLifeCycle().transition(LifeCycle.State.RUNNING);
+    if (halted) {
+      // Even a halted state machine must report the new snapshot. Ratis would otherwise wait for
+      // the entries that it has deleted, and never close. If the rescan throws, Ratis closes
+      // itself.
+      snapshots.rescan();
+      resume();
+    }
   }
 
   private void load() throws IOException {
@@ -183,10 +309,8 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
       }
       setLastAppliedTermIndex(loaded.at());
     }
-    if (getLifeCycleState() == LifeCycle.State.NEW) {
-      getLifeCycle().transition(LifeCycle.State.STARTING);
-      getLifeCycle().transition(LifeCycle.State.RUNNING);
-    }
+    unloaded = false;
+    snapshots.deleteReplaced();
   }
 
   @Override
@@ -200,6 +324,12 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
    */
   @Override
   public void close() throws IOException {
+    applying.lock(); // Another thread may be loading a snapshot whose key was missing at the start.
+    try {
+      halted |= unloaded;
+    } finally {
+      applying.unlock();
+    }
     snapshots.close();
     super.close();
   }
@@ -218,7 +348,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
    */
   @Override
   public long takeSnapshot() {
-    return snapshots.newestIndex();
+    return isPaused() ? -1 : snapshots.newestIndex();
   }
 
   @Override
@@ -235,7 +365,24 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     member.committed();
-    return apply(() -> applyEntry(transaction));
+    return applyAfterSnapshot(() -> applyEntry(transaction));
+  }
+
+  /**
+   * Runs a step on the state of the newest snapshot, unless a received snapshot supersedes the
+   * step.
+   */
+  private CompletableFuture<Message> applyAfterSnapshot(Step step) {
+    return apply(
+        () -> {
+          if (isPaused()) {
+            return NOT_APPLIED;
+          }
+          if (unloaded) {
+            load();
+          }
+          return step.run();
+        });
   }
 
   private interface Step {
@@ -248,28 +395,32 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
    * close the member permanently without notifying the store or its callers.
    */
   private CompletableFuture<Message> apply(Step step) {
-    for (int tries = 0; !halted; tries++) {
+    for (int tries = 0; ; tries++) {
+      applying.lock();
       try {
-        Message result = step.run();
-        awaitsKeys = false;
+        Message result = halted ? NOT_APPLIED : step.run();
+        missingKey = null;
         return CompletableFuture.completedFuture(result);
       } catch (KeysUnavailableException later) {
-        awaitsKeys = true;
+        missingKey = later;
         if (tries == 0) {
           LOG.warn(
               "manager {} is missing a data key and keeps trying to fetch it: {}",
               getId(),
               later.getMessage());
         }
-        if (isStoppedWithin(KEYS_RETRY_MILLIS)) {
-          halted = true;
-        }
       } catch (IOException | RuntimeException failed) {
         halted = true;
         member.applyFailed(failed);
+        return CompletableFuture.completedFuture(NOT_APPLIED);
+      } finally {
+        applying.unlock();
+      }
+      member.keysMissing();
+      if (isStoppedWithin(KEYS_RETRY_MILLIS)) {
+        halted = true;
       }
     }
-    return CompletableFuture.completedFuture(NOT_APPLIED);
   }
 
   /**
@@ -277,14 +428,25 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
    * long.
    */
   boolean isCatchingUp() {
-    return awaitsKeys || getLifeCycleState() != LifeCycle.State.RUNNING;
+    return missingKey != null || unloaded || getLifeCycleState() != LifeCycle.State.RUNNING;
   }
 
   /** Notes the thread that writes the log, which calls this method before each sync. */
   @Override
   public CompletableFuture<Void> flush(long index) {
     logWriter = Thread.currentThread();
+    leaderRequests.truncation().flushing();
     return super.flush(index);
+  }
+
+  @Override
+  public CompletableFuture<Void> truncate(long index) {
+    try {
+      leaderRequests.truncation().begin(getServer().join().getDivision(getGroupId()), index);
+    } catch (IOException closed) {
+      return CompletableFuture.failedFuture(closed);
+    }
+    return super.truncate(index);
   }
 
   @Nullable Thread logWriter() {
@@ -413,11 +575,17 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
+    if (term > 0) {
+      awaitSnapshotKey();
+      if (isPaused()) {
+        return; // A received snapshot has brought newer voters.
+      }
+    }
     RaftStorage opened = Objects.requireNonNull(storage);
     try {
       synchronized (opened) {
         VoterFiles.store(
-            opened.getStorageDir().getRoot().toPath(),
+            folder(),
             LogEntryProto.newBuilder()
                 .setTerm(term)
                 .setIndex(index)
@@ -458,7 +626,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
         var info = server.getDivision(getGroupId()).getInfo();
         // Checks that this member still leads. If leadership was lost in the meantime,
         // notifyNotLeader has already been called.
-        if (info.isLeader() && !halted) {
+        if (info.isLeader() && !halted && !unloaded) {
           leading = true;
           proposals.begin(info.getCurrentTerm());
           replica.leadershipGained(info.getCurrentTerm());
@@ -512,6 +680,10 @@ final class ReplicaStateMachine extends BaseStateMachine implements SnapshotFail
    */
   @Override
   public CompletableFuture<Message> query(Message request) {
+    if (unloaded && !halted) {
+      return CompletableFuture.failedFuture(
+          new ReadException("manager " + getId() + " has not loaded its snapshot yet"));
+    }
     return CompletableFuture.completedFuture(halted ? NOT_APPLIED : Message.EMPTY);
   }
 }

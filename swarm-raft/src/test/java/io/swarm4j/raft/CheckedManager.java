@@ -75,6 +75,10 @@ final class CheckedManager implements Log.Replica {
     return directory;
   }
 
+  List<String> voters() {
+    return log.members().stream().map(RaftMember::id).toList();
+  }
+
   boolean isRunning() {
     return !stopped.get();
   }

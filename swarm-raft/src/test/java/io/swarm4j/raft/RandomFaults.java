@@ -8,6 +8,7 @@ import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.RealTime;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,6 +94,7 @@ final class RandomFaults {
       }
       verify();
     } catch (Exception | AssertionError failed) {
+      dumpThreads();
       throw new AssertionError(
           directory.getFileName()
               + ": "
@@ -105,6 +107,17 @@ final class RandomFaults {
     } finally {
       managers.values().forEach(manager -> manager.stop(false));
     }
+  }
+
+  private void dumpThreads() throws IOException {
+    List<String> lines = new ArrayList<>();
+    Thread.getAllStackTraces()
+        .forEach(
+            (thread, frames) -> {
+              lines.add(thread.getName());
+              Stream.of(frames).forEach(frame -> lines.add("  " + frame));
+            });
+    Files.write(directory.resolve("threads.txt"), lines);
   }
 
   private void move() throws Exception {
@@ -251,10 +264,10 @@ final class RandomFaults {
     links.minority().clear();
     managers.values().forEach(CheckedManager::endFaults);
     long start = System.nanoTime();
-    while (!hasSettled()) {
+    for (String obstacle = trySettle(); !obstacle.isEmpty(); obstacle = trySettle()) {
       verify();
       if (System.nanoTime() - start > PATIENCE.toNanos()) {
-        throw new AssertionError("the managers have not caught up within " + PATIENCE);
+        throw new AssertionError(obstacle + ", " + PATIENCE + " after the last fault");
       }
       Thread.sleep(20);
     }
@@ -264,38 +277,44 @@ final class RandomFaults {
   }
 
   /**
-   * Checks whether every voter reads a new write. If so, closes the managers that are no voters.
+   * Makes a write that every voter must read, and then closes the managers that are no voters.
+   * Returns the step that has failed, or an empty string.
    */
-  private boolean hasSettled() throws Exception {
+  private String trySettle() throws Exception {
     restartStopped();
     CheckedManager leader = leader().orElse(null);
-    if (leader == null || (voterChange != null && !voterChange.isDone())) {
-      return false;
+    if (leader == null) {
+      return "there is no leader";
     }
+    boolean changing = voterChange != null && !voterChange.isDone();
     List<String> voters;
     try {
-      voters = leader.log.members().stream().map(RaftMember::id).toList();
-      if (!succeeds(leader.write(true))
-          || !succeeds(
-              CompletableFuture.allOf(
-                  voters.stream()
-                      .map(id -> managers.get(id).read().toCompletableFuture())
-                      .toArray(CompletableFuture<?>[]::new)))) {
-        return false;
+      voters = leader.voters();
+      if (!succeeds(leader.write(true))) {
+        return leader.id() + " confirms no write";
+      }
+      if (changing) {
+        return "the change of the voters does not end";
+      }
+      for (String id : voters) {
+        if (!succeeds(managers.get(id).read())) {
+          return id + " does not catch up with " + leader.id();
+        }
+        if (!managers.get(id).voters().equals(voters)) {
+          return id + " has other voters than " + voters;
+        }
       }
     } catch (UnavailableException stopped) {
-      return false;
+      return stopped.getMessage();
     }
     for (CheckedManager manager : managers.values()) {
       if (!voters.contains(manager.id())) {
         manager.stop(false);
         awaitClosed(manager);
         managers.remove(manager.id());
-      } else if (!manager.log.members().stream().map(RaftMember::id).toList().equals(voters)) {
-        return false;
       }
     }
-    return true;
+    return "";
   }
 
   private void verify() {

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
@@ -51,7 +52,7 @@ public final class Seal {
   public static final int OVERHEAD = HEADER_BYTES + TAG_BYTES;
 
   private final Chance chance;
-  private final Supplier<KeyRing> missingKeySource;
+  private final IntFunction<KeyRing> missingKeySource;
   private final Map<ByteBuffer, SecretKey> derivedKeys =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -83,6 +84,11 @@ public final class Seal {
    *     supply a ring with that key; it may block
    */
   public Seal(KeyRing ring, Chance secure, Supplier<KeyRing> missingKeySource) {
+    this(ring, number -> missingKeySource.get(), secure);
+  }
+
+  /** Creates a cipher whose source of keys receives the number of the key that is missing. */
+  public Seal(KeyRing ring, IntFunction<KeyRing> missingKeySource, Chance secure) {
     this.chance = secure;
     this.missingKeySource = missingKeySource;
     this.ring = ring;
@@ -180,7 +186,7 @@ public final class Seal {
   private SecretKey key(int dataKey, byte[] salt) {
     if (!ring.has(dataKey)) {
       // Fetches the missing keys without holding a lock, because the call may block.
-      KeyRing more = missingKeySource.get();
+      KeyRing more = missingKeySource.apply(dataKey);
       if (more.has(dataKey)) {
         use(more);
       }

@@ -1,9 +1,8 @@
 package io.swarm4j.raft.internal.jvm;
 
 import io.swarm4j.raft.internal.ratis.DurableReplies;
-import io.swarm4j.raft.internal.ratis.SnapshotFailures;
+import io.swarm4j.raft.internal.ratis.LeaderRequests;
 import io.swarm4j.raft.internal.ratis.StaleVoters;
-import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.raft.internal.ratis.VotingFloor;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -138,15 +137,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
       throws IOException {
     RaftServer peer = peer(request.getServerRequest());
     RaftServer.Division member = member(peer, request.getServerRequest());
-    VoterFiles.beforeSnapshot(request, member);
-    try {
-      return peer.installSnapshot(request);
-    } catch (IOException | RuntimeException failure) {
-      if (member.getStateMachine() instanceof SnapshotFailures.Owner owner) {
-        owner.snapshotFailures().failed(failure);
-      }
-      throw failure;
-    }
+    return LeaderRequests.of(member).snapshot(request, peer, member);
   }
 
   @Override
@@ -163,7 +154,8 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     RaftServer peer = peer(request.getServerRequest());
     RaftServer.Division member = member(peer, request.getServerRequest());
     VotingFloor.learn(request, member);
-    return peer.appendEntriesAsync(request)
+    return LeaderRequests.of(member)
+        .append(request, member, peer::appendEntriesAsync)
         .thenCompose(
             reply ->
                 DurableReplies.isPremature(reply, member)

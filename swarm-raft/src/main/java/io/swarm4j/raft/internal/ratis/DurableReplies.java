@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a member from promising anything that a power failure could make it forget. Raft requires
- * that, and Ratis has two gaps.
+ * that, and Ratis has three gaps.
  *
  * <p>When a follower appends on the receiving thread, as {@code RatisSettings} asks, Ratis
  * acknowledges an entry at once if the entry is already in its cache, even if the disk has not
  * stored it yet. This happens when a leader repeats entries after a broken connection.
  *
- * <p>Ratis also keeps acknowledging entries in a term that it has failed to store.
+ * <p>Ratis also keeps acknowledging entries in a term that it has failed to store. And it can vote
+ * for a new leader between checking and appending the former leader's entries, so that the vote
+ * ignores them.
  */
 public final class DurableReplies implements ServerInterceptor {
   private volatile @Nullable Member member;
@@ -35,11 +37,29 @@ public final class DurableReplies implements ServerInterceptor {
     member = new Member(server, group);
   }
 
-  /** Checks whether a reply acknowledges entries or a term that are not on the member's disk. */
+  /**
+   * Checks whether a reply acknowledges entries or a term that are not on the member's disk, or
+   * entries of a term that the member has left.
+   */
   public static boolean isPremature(AppendEntriesReplyProto reply, RaftServer.Division member) {
-    DiskWatch.Written written = new RatisDisk(member).written();
-    return reply.getResult() == AppendResult.SUCCESS
-        && (reply.getMatchIndex() > written.index() || reply.getTerm() > written.term());
+    if (reply.getResult() != AppendResult.SUCCESS) {
+      return false;
+    }
+    return reply.getMatchIndex() >= firstUnsynced(member)
+        || reply.getTerm() > new RatisDisk(member).written().term()
+        || (!reply.getIsHearbeat() && hasEnded(reply.getTerm(), member));
+  }
+
+  private static long firstUnsynced(RaftServer.Division member) {
+    return member.getStateMachine() instanceof LeaderRequests.Owner owner
+        ? owner.leaderRequests().truncation().firstUnsynced(member.getRaftLog())
+        : member.getRaftLog().getFlushIndex() + 1;
+  }
+
+  private static boolean hasEnded(long term, RaftServer.Division member) {
+    synchronized (member) { // Ratis holds this lock while it decides a vote.
+      return term < member.getInfo().getCurrentTerm();
+    }
   }
 
   @Override
@@ -63,7 +83,7 @@ public final class DurableReplies implements ServerInterceptor {
         .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
         .setResult(AppendResult.INCONSISTENCY)
         .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
-        .setNextIndex(division.getRaftLog().getFlushIndex() + 1)
+        .setNextIndex(firstUnsynced(division))
         .build();
   }
 

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -138,11 +137,6 @@ public final class StaleVoters implements ServerInterceptor {
         RaftServer.Division member = addressee(entries.getServerRequest());
         if (member != null) {
           VotingFloor.learn(entries, member);
-        }
-      } else if (request instanceof InstallSnapshotRequestProto snapshot) {
-        RaftServer.Division member = addressee(snapshot.getServerRequest());
-        if (member != null) {
-          VoterFiles.beforeSnapshot(snapshot, member);
         }
       } else if (request instanceof RequestVoteRequestProto vote) {
         RaftServer.Division member = addressee(vote.getServerRequest());

@@ -10,9 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Base64;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +89,7 @@ public final class VoterFiles {
    * election needs no further sync. An entry without a term came with a snapshot, and may be
    * uncommitted.
    */
-  private static void storeCopy(Path group, LogEntryProto entry) throws IOException {
+  static void storeCopy(Path group, LogEntryProto entry) throws IOException {
     LogEntryProto stored = readCopy(group);
     if (stored != null
         && (stored.equals(entry)
@@ -104,29 +102,5 @@ public final class VoterFiles {
     String text = Base64.getEncoder().encodeToString(entry.toByteArray());
     SafeFile.write(copy(group), (TextChecksum.line(text) + text).getBytes(UTF_8));
     DirectorySync.sync(group);
-  }
-
-  /**
-   * Stores the voters that come with a part of a snapshot, before Ratis gets the request. Ratis
-   * stores them only after the snapshot has replaced the log. This method also stops a member that
-   * has no room for the snapshot, because Ratis would report that only to the leader.
-   */
-  public static void beforeSnapshot(InstallSnapshotRequestProto request, RaftServer.Division member)
-      throws IOException {
-    if (request.getLeaderTerm() < member.getInfo().getCurrentTerm()) {
-      return;
-    }
-    Path group = member.getRaftStorage().getStorageDir().getRoot().toPath();
-    try {
-      if (!DiskSpace.hasRoom(group)) {
-        throw new IOException("No space left on device for the leader's snapshot");
-      }
-      synchronized (member.getRaftStorage()) {
-        storeCopy(group, request.getLastRaftConfigurationLogEntryProto());
-      }
-    } catch (IOException failed) {
-      member.getStateMachine().event().notifyLogFailed(failed, null);
-      throw failed;
-    }
   }
 }

@@ -1,0 +1,103 @@
+package io.swarm4j.raft.internal.ratis;
+
+import java.io.IOException;
+import java.util.Objects;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/** Routes the entries and snapshots that arrive over gRPC through {@link LeaderRequests}. */
+public final class LeaderCallInterceptor implements ServerInterceptor {
+  private static final String SNAPSHOT =
+      RaftServerProtocolServiceGrpc.getInstallSnapshotMethod().getFullMethodName();
+
+  private volatile @Nullable RaftServer server;
+
+  /** Names the server whose requests are intercepted. Must be called before the server starts. */
+  public void begin(RaftServer own) {
+    server = own;
+  }
+
+  private RaftServer.Division addressee(RaftRpcRequestProto request) throws IOException {
+    return Objects.requireNonNull(server)
+        .getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    if (call.getMethodDescriptor().getFullMethodName().equals(SNAPSHOT)) {
+      call.sendHeaders(new Metadata());
+      call.request(1);
+      return new SnapshotCall<>(call);
+    }
+    ServerCall.Listener<Q> ratis = next.startCall(call, headers);
+    return AppendCalls.isAppendEntries(call) ? new AppendCall<>(ratis) : ratis;
+  }
+
+  private final class AppendCall<Q> extends SimpleForwardingServerCallListener<Q> {
+    AppendCall(ServerCall.Listener<Q> ratis) {
+      super(ratis);
+    }
+
+    @Override
+    public void onMessage(Q message) {
+      AppendEntriesRequestProto request = (AppendEntriesRequestProto) message;
+      try {
+        RaftServer.Division member = addressee(request.getServerRequest());
+        LeaderRequests.of(member).append(request, member, this::forward);
+      } catch (IOException refused) {
+        // Only Ratis may write to the call. It answers a heartbeat instead, or reports the wrong
+        // group, and the leader repeats the entries after its timeout.
+        forward(request.toBuilder().clearEntries().clearPreviousLog().setLeaderCommit(-1).build());
+      }
+    }
+
+    @SuppressWarnings("unchecked") // The replacement has the type of the original.
+    private AppendEntriesRequestProto forward(AppendEntriesRequestProto request) {
+      super.onMessage((Q) request);
+      return request;
+    }
+  }
+
+  private final class SnapshotCall<Q, A> extends ServerCall.Listener<Q> {
+    private final ServerCall<Q, A> call;
+    private boolean failed;
+
+    SnapshotCall(ServerCall<Q, A> call) {
+      this.call = call;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The method of the call determines both types.
+    public void onMessage(Q message) {
+      InstallSnapshotRequestProto request = (InstallSnapshotRequestProto) message;
+      try {
+        RaftServer.Division member = addressee(request.getServerRequest());
+        call.sendMessage(
+            (A) LeaderRequests.of(member).snapshot(request, member.getRaftServer(), member));
+        call.request(1);
+      } catch (IOException | RuntimeException refused) {
+        failed = true;
+        call.close(Status.INTERNAL.withDescription(refused.toString()), new Metadata());
+      }
+    }
+
+    @Override
+    public void onHalfClose() {
+      if (!failed) {
+        call.close(Status.OK, new Metadata());
+      }
+    }
+  }
+}
