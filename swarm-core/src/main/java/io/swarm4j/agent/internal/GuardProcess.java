@@ -41,6 +41,9 @@ final class GuardProcess {
    * the main process is unknown, a start may be under way, so that lasts for as long as the
    * starting process lives, up to about an hour. If the task has a folder, the search then
    * continues once a second until the folder and the processes are gone.
+   *
+   * <p>The guard reads the environments only after it has killed the processes that it finds
+   * otherwise, because that read can wait for the memory lock of an unrelated process.
    */
   private static final String SCRIPT =
       """
@@ -73,14 +76,20 @@ final class GuardProcess {
         done
       }
       kill_relatives() {
-        all= former=
+        all=
         if read -r line < "/proc/$main/stat"; then
           set -- ${line##*") "}
           [ "${20}" = "$birth" ] && all=$main && kill -s STOP -- "$main" "-$main"
         elif [ "$main" -gt 0 ]; then
           all=$main
         fi
-        add $(grep -lsF -e "$mark" /proc/[0-9]*/"$file"; grep -lsF -e "$variable" /proc/[0-9]*/environ)
+        kill_families $(grep -lsF -e "$mark" /proc/[0-9]*/"$file")
+        all=
+        kill_families $(grep -lsF -e "$variable" /proc/[0-9]*/environ)
+      }
+      kill_families() {
+        former=
+        add "$@"
         while [ "$all" != "$former" ]; do
           former=$all
           add $(grep -lsE "[)] . ([0-9]+ [0-9]+ )?($all) [^)]*\\$" /proc/[0-9]*/stat)
