@@ -35,9 +35,14 @@ public final class MountedShares {
    * Checks whether a folder is on a file system of this machine alone. This method blocks.
    *
    * @param pid the process whose view of the file systems the task gets
+   * @throws UncheckedIOException if the mounts of that process cannot be read
    */
   public static boolean isLocal(long pid, String folder) {
-    String type = typeOf(resolved(pid, folder), MarkedProcesses.read(pid, "mountinfo"));
+    String mounts = MarkedProcesses.read(pid, "mountinfo");
+    if (mounts.isEmpty()) {
+      throw new UncheckedIOException(new IOException("/proc/" + pid + "/mountinfo cannot be read"));
+    }
+    String type = typeOf(resolved(pid, folder), mounts);
     return !SHARED_TYPE.matcher(type).matches() && !REMOTE_TYPE.matcher(type).matches();
   }
 

@@ -3,9 +3,11 @@ package io.swarm4j.agent.internal;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.Mount;
 import io.swarm4j.testing.TestJvm;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +31,13 @@ class MountedSharesTest {
 
     assertThat(MountedShares.typeOf("/mnt/" + name + "/db", asRead)).isEqualTo("nfs4");
     assertThat(MountedShares.typeOf("/mnt/" + name + "2/db", asRead)).isEqualTo("ext4");
+  }
+
+  @Test
+  void unreadableMountsAreNotTakenForALocalDisk() {
+    assertThatThrownBy(() -> MountedShares.isLocal(Long.MAX_VALUE, "/data"))
+        .isInstanceOf(UncheckedIOException.class)
+        .hasMessageContaining("mountinfo");
   }
 
   @Test
