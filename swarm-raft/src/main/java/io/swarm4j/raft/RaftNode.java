@@ -163,6 +163,9 @@ final class RaftNode implements AutoCloseable {
     addCleanup(directory.lock());
     try {
       startServer();
+    } catch (NoSuchMethodError | NoSuchFieldError | AbstractMethodError missing) {
+      close();
+      throw RatisInternals.unsupported(missing);
     } catch (RuntimeException | Error failed) {
       close();
       throw failed;

@@ -3,6 +3,7 @@ package io.swarm4j.raft.internal.ratis;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -57,7 +58,8 @@ public record PeerConnections(
     RatisInternals ratis = RatisInternals.resolve();
     try {
       Object client = rpc.getProxies().getProxy(peer);
-      for (Field field : ratis.channelsOfPeer) {
+      for (Field field :
+          Objects.requireNonNullElse(ratis.shortages.channelsOfPeer, List.<Field>of())) {
         Object channel = field.get(client);
         if (channel != null && ratis.hasPanicked(channel)) {
           return true;

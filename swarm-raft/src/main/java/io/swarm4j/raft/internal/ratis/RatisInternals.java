@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.netty.util.concurrent.GlobalEventExecutor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives access to the private members of Ratis on which safety depends. All members are resolved
  * when a manager starts, so that another version of Ratis cannot fail in a rare election instead.
+ * Add a member only if data is at stake.
  */
 public final class RatisInternals {
   private static final Logger LOG = LoggerFactory.getLogger(RatisInternals.class);
@@ -27,9 +26,16 @@ public final class RatisInternals {
   static final String TESTED_THIRD_PARTY = "1.1.0";
 
   private static final String THIRD_PARTY = "ratis-thirdparty-misc";
+  private static final List<String> ARTIFACTS =
+      List.of(
+          "ratis-common",
+          "ratis-proto",
+          "ratis-server-api",
+          "ratis-server",
+          "ratis-grpc",
+          THIRD_PARTY);
   private static final String SERVER = "org.apache.ratis.server.";
-  private static final String GRPC = "org.apache.ratis.thirdparty.io.grpc.internal.";
-  private static final String REMEDY =
+  static final String REMEDY =
       "Use Ratis "
           + TESTED
           + " with "
@@ -48,20 +54,7 @@ public final class RatisInternals {
   final Method persistMetadata;
   final Field metaFile;
   final Field metaFileReference;
-  final Field role;
-  final Field electionTimer;
-  final Field election;
-  final Field electionThread;
-  final Field leadership;
-  final Field eventProcessor;
-  final Field appenders;
-  final Field appenderRunner;
-  final Field appenderThread;
-  final Field appenderState;
-  final Field threadOfNetty;
-  final List<Field> channelsOfPeer;
-  private final Field wrappedChannel;
-  private final Field panicMode;
+  final ShortageInternals shortages;
 
   RatisInternals(ClassLoader loader) {
     try {
@@ -79,29 +72,13 @@ public final class RatisInternals {
       metaFile =
           open(loader.loadClass(SERVER + "storage.RaftStorageImpl").getDeclaredField("metaFile"));
       metaFileReference = open(metaFile.getType().getDeclaredField("ref"));
-      role = open(server.getDeclaredField("role"));
-      electionTimer = open(role.getType().getDeclaredField("followerState"));
-      election = open(role.getType().getDeclaredField("leaderElection"));
-      electionThread =
-          open(loader.loadClass(SERVER + "impl.LeaderElection").getDeclaredField("daemon"));
-      leadership = open(role.getType().getDeclaredField("leaderState"));
-      Class<?> leader = loader.loadClass(SERVER + "impl.LeaderStateImpl");
-      eventProcessor = open(leader.getDeclaredField("processor"));
-      appenders = open(leader.getDeclaredField("senders"));
-      appenderRunner =
-          open(loader.loadClass(SERVER + "leader.LogAppenderBase").getDeclaredField("daemon"));
-      appenderThread = open(appenderRunner.getType().getDeclaredField("daemon"));
-      appenderState = open(appenderRunner.getType().getDeclaredField("lifeCycle"));
-      threadOfNetty = open(GlobalEventExecutor.class.getDeclaredField("thread"));
-      Class<?> peer = loader.loadClass("org.apache.ratis.grpc.server.GrpcServerProtocolClient");
-      channelsOfPeer =
-          List.of(open(peer.getDeclaredField("channel")), open(peer.getDeclaredField("hbChannel")));
-      wrappedChannel =
-          open(loader.loadClass(GRPC + "ForwardingManagedChannel").getDeclaredField("delegate"));
-      panicMode = open(loader.loadClass(GRPC + "ManagedChannelImpl").getDeclaredField("panicMode"));
+      if (!isTestedVersion(loader)) {
+        LinkCheck.run(loader);
+      }
     } catch (ReflectiveOperationException | RuntimeException | LinkageError missing) {
       throw unsupported(missing);
     }
+    shortages = new ShortageInternals(loader);
   }
 
   /**
@@ -109,10 +86,11 @@ public final class RatisInternals {
    * state after any error in its bookkeeping, such as a thread that could not be started.
    */
   public boolean hasPanicked(Object channel) {
+    ShortageInternals.Channels fields = shortages.channels;
     try {
-      return panicMode.getBoolean(wrappedChannel.get(channel));
-    } catch (IllegalAccessException closed) {
-      throw unsupported(closed);
+      return fields != null && fields.panicMode().getBoolean(fields.wrapped().get(channel));
+    } catch (IllegalAccessException | IllegalArgumentException otherKindOfChannel) {
+      return false;
     }
   }
 
@@ -125,20 +103,26 @@ public final class RatisInternals {
   /**
    * Returns the resolved members. The first call also warns of an untested version of Ratis.
    *
-   * @throws SwarmException if Ratis lacks a member
+   * @throws SwarmException if Ratis lacks one of these members, or a method that this module calls
    */
   public static synchronized RatisInternals resolve() {
     if (resolved == null) {
-      ClassLoader loader = RaftServer.class.getClassLoader();
+      ClassLoader loader = RatisInternals.class.getClassLoader();
       versionWarning(loader).ifPresent(LOG::warn);
       resolved = new RatisInternals(loader);
     }
     return resolved;
   }
 
+  /** Checks the versions in the jars. A repackaged jar may have lost them. */
+  private static boolean isTestedVersion(ClassLoader loader) {
+    return versionWarning(loader).isEmpty()
+        && !JarVersions.of("org.apache.ratis", "ratis-server", loader).isEmpty();
+  }
+
   static Optional<String> versionWarning(ClassLoader loader) {
     List<String> untested = new ArrayList<>();
-    for (String artifact : List.of("ratis-common", "ratis-server", "ratis-grpc", THIRD_PARTY)) {
+    for (String artifact : ARTIFACTS) {
       for (String version : JarVersions.of("org.apache.ratis", artifact, loader)) {
         if (!version.equals(artifact.equals(THIRD_PARTY) ? TESTED_THIRD_PARTY : TESTED)) {
           untested.add(artifact + " " + version);
@@ -154,7 +138,7 @@ public final class RatisInternals {
                 + REMEDY);
   }
 
-  /** Creates the error for a private member that this version of Ratis lacks. */
+  /** Creates the error for a member that this version of Ratis lacks. */
   public static SwarmException unsupported(Throwable missing) {
     return new SwarmException(
         "Swarm4J cannot run safely on the version of Ratis on the class path ("

@@ -5,6 +5,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
@@ -44,6 +45,9 @@ public final class RoleThreads {
 
   /** Starts each missing thread, and returns false if the JVM still has none for one of them. */
   public synchronized boolean startMissing() {
+    if (ratis.shortages.roles == null) {
+      return true;
+    }
     try {
       Set<RoleThread> known = Set.copyOf(unstarted);
       if (hasLostElection() || !known.containsAll(findUnstarted())) {
@@ -58,6 +62,10 @@ public final class RoleThreads {
       LOG.debug("the threads of {} are checked again later", member.getId(), failed);
     }
     return unstarted.isEmpty();
+  }
+
+  private ShortageInternals.Roles fields() {
+    return Objects.requireNonNull(ratis.shortages.roles);
   }
 
   private void completeChangeOfRole() throws ReflectiveOperationException {
@@ -76,26 +84,26 @@ public final class RoleThreads {
    * Checks whether a candidate's thread has died, as it does if it gets no thread for a request.
    */
   private boolean hasLostElection() throws IllegalAccessException {
-    Object election = current(ratis.election);
+    Object election = current(fields().election());
     return election != null
         && member.getInfo().isCandidate()
         && member.getInfo().isAlive()
-        && ((Thread) ratis.electionThread.get(election)).getState() == Thread.State.TERMINATED;
+        && ((Thread) fields().electionThread().get(election)).getState() == Thread.State.TERMINATED;
   }
 
   private List<RoleThread> findUnstarted() throws IllegalAccessException {
     List<RoleThread> threads = new ArrayList<>();
-    if (current(ratis.electionTimer) instanceof Thread timer) {
+    if (current(fields().electionTimer()) instanceof Thread timer) {
       threads.add(new RoleThread(timer, null));
     }
-    Object election = current(ratis.election);
+    Object election = current(fields().election());
     if (election != null) {
-      threads.add(new RoleThread((Thread) ratis.electionThread.get(election), null));
+      threads.add(new RoleThread((Thread) fields().electionThread().get(election), null));
     }
-    Object leadership = current(ratis.leadership);
+    Object leadership = current(fields().leadership());
     if (leadership != null) {
-      threads.add(new RoleThread((Thread) ratis.eventProcessor.get(leadership), null));
-      for (Object appender : (Iterable<?>) ratis.appenders.get(leadership)) {
+      threads.add(new RoleThread((Thread) fields().eventProcessor().get(leadership), null));
+      for (Object appender : (Iterable<?>) fields().appenders().get(leadership)) {
         threads.add(ofAppender(appender));
       }
     }
@@ -107,13 +115,14 @@ public final class RoleThreads {
     if (appender instanceof OwnThread own) {
       return new RoleThread(own.thread(), null);
     }
-    Object runner = ratis.appenderRunner.get(appender);
+    Object runner = fields().appenderRunner().get(appender);
     return new RoleThread(
-        (Thread) ratis.appenderThread.get(runner), (LifeCycle) ratis.appenderState.get(runner));
+        (Thread) fields().appenderThread().get(runner),
+        (LifeCycle) fields().appenderState().get(runner));
   }
 
   private @Nullable Object current(Field ofRole) throws IllegalAccessException {
-    return ((AtomicReference<?>) ofRole.get(ratis.role.get(member))).get();
+    return ((AtomicReference<?>) ofRole.get(fields().role().get(member))).get();
   }
 
   /** A thread of the role. Only an appender has a state that must change before its start. */

@@ -87,9 +87,10 @@ public final class SharedThreads {
     if (tasks != null) {
       tasks.retry();
     }
+    Field ofNetty = RatisInternals.resolve().shortages.threadOfNetty;
     try {
-      if (RatisInternals.resolve().threadOfNetty.get(GlobalEventExecutor.INSTANCE)
-              instanceof Thread thread
+      if (ofNetty != null
+          && ofNetty.get(GlobalEventExecutor.INSTANCE) instanceof Thread thread
           && thread.getState() == Thread.State.NEW) {
         ThreadStarts.tryStart(thread);
       }

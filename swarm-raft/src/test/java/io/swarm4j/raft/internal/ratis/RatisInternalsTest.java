@@ -9,6 +9,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Enumeration;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,18 +43,50 @@ class RatisInternalsTest {
     }
   }
 
-  @Test
-  void missingMethodIsNamedWithTheRemedy() {
-    ClassLoader changed =
-        new ClassLoader(getClass().getClassLoader()) {
-          @Override
-          public Class<?> loadClass(String name) throws ClassNotFoundException {
-            return name.endsWith("ServerState") ? Object.class : super.loadClass(name);
-          }
-        };
-
-    assertThatThrownBy(() -> new RatisInternals(changed))
+  @ParameterizedTest
+  @CsvSource({
+    "ServerState, getVotedFor",
+    "RaftServerConfigKeys$Read, setOption",
+    "FollowerInfo, FollowerInfo"
+  })
+  void missingMethodIsNamedWithTheRemedy(String emptied, String named) {
+    assertThatThrownBy(() -> new RatisInternals(otherRatis(emptied)))
         .isInstanceOf(SwarmException.class)
-        .hasMessageContainingAll("getVotedFor", "Use Ratis " + RatisInternals.TESTED);
+        .hasMessageContainingAll(named, "Use Ratis " + RatisInternals.TESTED);
+  }
+
+  @Test
+  void otherVersionThatHasAllMembersIsAccepted() {
+    assertThat(new RatisInternals(otherRatis("none")).shortages).hasNoNullFieldsOrProperties();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ManagedChannelImpl, channels",
+    "LeaderStateImpl, roles",
+    "GrpcServerProtocolClient, channelsOfPeer"
+  })
+  void missingMemberDisablesOnlyItsRecoveryFromAShortage(String emptied, String recovery) {
+    RatisInternals ratis = new RatisInternals(otherRatis(emptied));
+
+    assertThat(ratis.shortages)
+        .hasFieldOrPropertyWithValue(recovery, null)
+        .hasNoNullFieldsOrPropertiesExcept(recovery);
+    assertThat(ratis.hasPanicked(new Object())).isFalse();
+  }
+
+  /** Returns a Ratis of an unknown version, in which one class has lost its members. */
+  private ClassLoader otherRatis(String emptied) {
+    return new ClassLoader(getClass().getClassLoader()) {
+      @Override
+      public Class<?> loadClass(String name) throws ClassNotFoundException {
+        return name.endsWith("." + emptied) ? RatisInternalsTest.class : super.loadClass(name);
+      }
+
+      @Override
+      public Enumeration<URL> getResources(String name) {
+        return Collections.emptyEnumeration();
+      }
+    };
   }
 }
