@@ -30,7 +30,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,7 +88,7 @@ public final class RaftLog implements ReplicatedLog {
   RaftLog(RaftOptions options, boolean fixedVoters) {
     this.fixedVoters = fixedVoters;
     this.options = options;
-    this.seal = new Seal(options.keys().ring(), this::missingKeys, Chance.secure());
+    this.seal = new Seal(options.keys().ring(), Chance.secure(), new FetchedKeys(options));
     this.proposals = new Proposals(this::send, seal, this::stepDown);
     this.changes = options.time().newThreads("swarm-raft-" + options.id() + "-members");
   }
@@ -115,23 +114,6 @@ public final class RaftLog implements ReplicatedLog {
   /** Returns the current data keys, which a new member needs in order to join. */
   public KeyRing keys() {
     return seal.ring();
-  }
-
-  private KeyRing missingKeys(int wanted) {
-    Supplier<KeyRing> source = options.missingKeys();
-    KeyRing known = options.keys().ring();
-    if (source != null) {
-      try {
-        known = known.and(source.get());
-      } catch (UnavailableException noAnswer) {
-        throw new KeysUnavailableException(noAnswer);
-      }
-      if (!known.has(wanted) && wanted > 0 && wanted < known.newest()) {
-        throw new KeysUnavailableException(wanted);
-      }
-      options.keys().store(known);
-    }
-    return known;
   }
 
   /**

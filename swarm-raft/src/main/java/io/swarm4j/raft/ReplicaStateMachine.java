@@ -252,12 +252,12 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
   }
 
   @Override
-  public void finishInstallation() {
-    if (!installing) {
-      return;
-    }
-    installing = false;
+  public void endInstallation() {
     try {
+      if (!installing) {
+        return;
+      }
+      installing = false;
       if (!snapshots.undoFailedInstallation()) {
         unloaded = true;
         missingKey = null;
@@ -270,12 +270,9 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
     } catch (IOException failed) {
       halted = true;
       member.logFailed(failed);
+    } finally {
+      applying.unlock();
     }
-  }
-
-  @Override
-  public void endInstallation() {
-    applying.unlock();
   }
 
   @Override

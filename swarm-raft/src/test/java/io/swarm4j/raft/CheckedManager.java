@@ -144,7 +144,7 @@ final class CheckedManager implements Log.Replica {
   void fileStep(String operation) {
     if (operation.contains(options.directory() + File.separator)) {
       if (operation.contains("Files.move")
-          && operation.contains(File.separator + LogFiles.SNAPSHOTS + " with ")) {
+          && operation.endsWith(File.separator + LogFiles.SNAPSHOTS)) {
         history.count(Count.INSTALLED_SNAPSHOTS);
       }
       step();

@@ -58,6 +58,7 @@ final class RandomFaults {
   private final Set<String> leaving = new HashSet<>();
   private final List<String> moves = new ArrayList<>();
   private CompletableFuture<Void> voterChange;
+  private boolean keysWithheld;
   private int lastNumber;
 
   RandomFaults(Path directory, int size, boolean tcp, long seed) {
@@ -208,8 +209,12 @@ final class RandomFaults {
         manager.holdLoading();
       }
       case 2 -> {
-        note("no keys for " + manager.id());
-        managers.values().forEach(each -> each.keysAvailable = each != manager);
+        // A majority that misses a key until the leader has deleted it needs an operator.
+        if (!keysWithheld) {
+          note("no keys for " + manager.id());
+          manager.keysAvailable = false;
+          keysWithheld = true;
+        }
       }
       default -> {
         int steps = 1 + random.nextInt(20);
@@ -273,6 +278,7 @@ final class RandomFaults {
     }
     verify();
     voterChange = null;
+    keysWithheld = false;
     leaving.clear();
   }
 

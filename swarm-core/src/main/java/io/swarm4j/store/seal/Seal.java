@@ -2,6 +2,7 @@ package io.swarm4j.store.seal;
 
 import io.swarm4j.model.Internal;
 import io.swarm4j.store.CorruptDataException;
+import io.swarm4j.store.internal.KeySource;
 import io.swarm4j.time.Chance;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
@@ -52,7 +52,7 @@ public final class Seal {
   public static final int OVERHEAD = HEADER_BYTES + TAG_BYTES;
 
   private final Chance chance;
-  private final IntFunction<KeyRing> missingKeySource;
+  private final Supplier<KeyRing> missingKeySource;
   private final Map<ByteBuffer, SecretKey> derivedKeys =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -84,11 +84,6 @@ public final class Seal {
    *     supply a ring with that key; it may block
    */
   public Seal(KeyRing ring, Chance secure, Supplier<KeyRing> missingKeySource) {
-    this(ring, number -> missingKeySource.get(), secure);
-  }
-
-  /** Creates a cipher whose source of keys receives the number of the key that is missing. */
-  public Seal(KeyRing ring, IntFunction<KeyRing> missingKeySource, Chance secure) {
     this.chance = secure;
     this.missingKeySource = missingKeySource;
     this.ring = ring;
@@ -186,9 +181,11 @@ public final class Seal {
   private SecretKey key(int dataKey, byte[] salt) {
     if (!ring.has(dataKey)) {
       // Fetches the missing keys without holding a lock, because the call may block.
-      KeyRing more = missingKeySource.apply(dataKey);
+      KeyRing more = missingKeySource.get();
       if (more.has(dataKey)) {
         use(more);
+      } else if (missingKeySource instanceof KeySource source) {
+        source.lacks(dataKey);
       }
     }
     return derived(dataKey, salt);

@@ -210,7 +210,7 @@ final class JvmAppender extends LogAppenderBase implements RoleThreads.OwnThread
     } finally {
       outstanding.set(null);
     }
-    if (reachable && (hasAppendEntries() || isCommitUnknownFor(0))) {
+    if (reachable && isRunning() && (hasAppendEntries() || isCommitUnknownFor(0))) {
       notifyLogAppender();
     }
   }

@@ -55,11 +55,17 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
   }
 
   /**
-   * Returns whether this member is in its newest known Raft configuration or, during a membership
-   * change, in the previous configuration.
+   * Returns whether this member is a voter in its newest known configuration. A member that is
+   * being added or removed does not count, because the next leader may undo that change.
    */
   public boolean isInGroup() {
-    return ratis.getRaftConf().getPeer(ratis.getId()) != null;
+    RaftConfiguration voters = ratis.getRaftConf();
+    return isAmong(voters.getCurrentPeers())
+        && (voters.getPreviousPeers().isEmpty() || isAmong(voters.getPreviousPeers()));
+  }
+
+  private boolean isAmong(Collection<RaftPeer> peers) {
+    return peers.stream().anyMatch(peer -> peer.getId().equals(ratis.getId()));
   }
 
   /** Returns the member's lifecycle state, such as running, closing or closed. */

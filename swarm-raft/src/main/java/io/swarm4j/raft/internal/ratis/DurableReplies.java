@@ -57,6 +57,9 @@ public final class DurableReplies implements ServerInterceptor {
   }
 
   private static boolean hasEnded(long term, RaftServer.Division member) {
+    if (!member.getInfo().isFollower()) {
+      return true; // A candidate that closes itself holds the lock, and waits for this thread.
+    }
     synchronized (member) { // Ratis holds this lock while it decides a vote.
       return term < member.getInfo().getCurrentTerm();
     }

@@ -57,9 +57,11 @@ public final class LeaderCallInterceptor implements ServerInterceptor {
         RaftServer.Division member = addressee(request.getServerRequest());
         LeaderRequests.of(member).append(request, member, this::forward);
       } catch (IOException refused) {
-        // Only Ratis may write to the call. It answers a heartbeat instead, or reports the wrong
-        // group, and the leader repeats the entries after its timeout.
-        forward(request.toBuilder().clearEntries().clearPreviousLog().setLeaderCommit(-1).build());
+        // Only Ratis may write to the call. It rejects a request whose previous entry it lacks.
+        forward(
+            request.toBuilder()
+                .setPreviousLog(request.getPreviousLog().toBuilder().setTerm(Long.MAX_VALUE))
+                .build());
       }
     }
 

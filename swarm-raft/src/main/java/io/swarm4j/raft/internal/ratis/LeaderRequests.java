@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -25,6 +24,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.IOUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.function.CheckedFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the entries and snapshots of leaders to a follower's Ratis server, one request at a time.
@@ -60,10 +60,9 @@ public final class LeaderRequests {
      */
     boolean tryBeginInstallation(long committed);
 
-    /** Registers the installed snapshot, or undoes an installation that has failed. */
-    void finishInstallation();
-
-    /** Ends the suspension that {@link #tryBeginInstallation} has begun. */
+    /**
+     * Registers the installed snapshot or undoes a failed installation, and ends the suspension.
+     */
     void endInstallation();
   }
 
@@ -208,22 +207,43 @@ public final class LeaderRequests {
     if (!part.getDone()) {
       return server.installSnapshot(withoutVoters(request));
     }
-    if (!await(
-        () ->
-            truncation.isWritten(log) && owner.tryBeginInstallation(log.getLastCommittedIndex()))) {
-      throw notReady(member);
-    }
+    MonotonicTime start = MonotonicTime.now(time);
     InstallSnapshotReplyProto reply;
-    try {
-      reply = install(request, server, member);
-    } finally {
-      owner.endInstallation();
+    while ((reply = installIfIdle(request, server, member)) == null) {
+      if (!waitBriefly(start)) {
+        throw notReady(member);
+      }
     }
     failures.installed();
     // The next installation would cancel the tasks with which Ratis closes and deletes the
     // segments.
-    var unused = await(() -> hasNoSegments(member));
+    MonotonicTime installed = MonotonicTime.now(time);
+    for (boolean waiting = true; waiting && !hasNoSegments(member); ) {
+      waiting = waitBriefly(installed);
+    }
     return reply;
+  }
+
+  private @Nullable InstallSnapshotReplyProto installIfIdle(
+      InstallSnapshotRequestProto request, RaftServer server, RaftServer.Division member)
+      throws IOException {
+    RaftLog log = member.getRaftLog();
+    // The lock of Ratis prevents a vote while the log is gone and the snapshot is not registered.
+    synchronized (member) {
+      if (!member.getInfo().isFollower()
+          || member.getInfo().getCurrentTerm() != request.getLeaderTerm()
+          || log.contains(TermIndex.valueOf(request.getSnapshotChunk().getTermIndex()))) {
+        throw notReady(member);
+      }
+      if (!truncation.isWritten(log) || !owner.tryBeginInstallation(log.getLastCommittedIndex())) {
+        return null;
+      }
+      try {
+        return install(request, server, member);
+      } finally {
+        owner.endInstallation();
+      }
+    }
   }
 
   private InstallSnapshotReplyProto install(
@@ -236,31 +256,19 @@ public final class LeaderRequests {
         request.getLastRaftConfigurationLogEntryProto().toBuilder()
             .setIndex(last.getIndex())
             .build();
-    // The lock of Ratis prevents a vote while the log is gone and the snapshot is not registered.
-    synchronized (member) {
-      if (!member.getInfo().isFollower()
-          || member.getInfo().getCurrentTerm() != request.getLeaderTerm()
-          || member.getRaftLog().contains(last)) {
-        throw notReady(member);
-      }
-      if (member.getRaftLog().getTermIndex(last.getIndex()) != null) {
-        discardFrom(last.getIndex(), member);
-      }
-      try {
-        // Ratis stores the voters only after the snapshot has replaced the log.
-        synchronized (member.getRaftStorage()) {
-          VoterFiles.storeCopy(folder(member), voters);
-        }
-      } catch (IOException failed) {
-        throw stop(member, failed);
-      }
-      try {
-        return server.installSnapshot(
-            request.toBuilder().setLastRaftConfigurationLogEntryProto(voters).build());
-      } finally {
-        owner.finishInstallation();
-      }
+    if (member.getRaftLog().getTermIndex(last.getIndex()) != null) {
+      discardFrom(last.getIndex(), member);
     }
+    try {
+      // Ratis stores the voters only after the snapshot has replaced the log.
+      synchronized (member.getRaftStorage()) {
+        VoterFiles.storeCopy(folder(member), voters);
+      }
+    } catch (IOException failed) {
+      throw stop(member, failed);
+    }
+    return server.installSnapshot(
+        request.toBuilder().setLastRaftConfigurationLogEntryProto(voters).build());
   }
 
   /**
@@ -295,16 +303,11 @@ public final class LeaderRequests {
     return names == null || names.length == 0;
   }
 
-  private boolean await(BooleanSupplier condition) {
-    MonotonicTime end = MonotonicTime.now(time).plus(MAX_WAIT);
-    while (!condition.getAsBoolean()) {
-      MonotonicTime now = MonotonicTime.now(time);
-      if (now.isAfter(end)) {
-        return false;
-      }
-      RealThread.sleepUntil(time, now.plus(POLL));
-    }
-    return true;
+  /** Sleeps for a moment, and returns whether a wait that began at the given time may continue. */
+  private boolean waitBriefly(MonotonicTime start) {
+    MonotonicTime next = MonotonicTime.now(time).plus(POLL);
+    RealThread.sleepUntil(time, next);
+    return !next.isAfter(start.plus(MAX_WAIT));
   }
 
   private static Path folder(RaftServer.Division member) {

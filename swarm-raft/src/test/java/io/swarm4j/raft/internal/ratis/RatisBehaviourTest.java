@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
@@ -37,11 +38,17 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.util.AtomicFileOutputStream;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.MD5FileUtil;
 import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.TimeoutExecutor;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +74,7 @@ class RatisBehaviourTest {
 
   @TempDir private Path directory;
   private PlainRatis ratis;
+  private final Loading loading = new Loading();
 
   @BeforeEach
   void makeGroup() {
@@ -75,6 +83,7 @@ class RatisBehaviourTest {
 
   @AfterEach
   void close() {
+    loading.release();
     ratis.close();
     ExitUtils.clear();
   }
@@ -263,6 +272,211 @@ class RatisBehaviourTest {
     }
   }
 
+  /** A state machine that loads a received snapshot when the test allows it. */
+  private static final class Loading extends BaseStateMachine {
+    final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+    final CompletableFuture<Void> mayBegin = new CompletableFuture<>();
+    final CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+    volatile CompletableFuture<Void> mayTruncate = CompletableFuture.completedFuture(null);
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage files)
+        throws IOException {
+      super.initialize(server, group, files);
+      storage.init(files);
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+      return storage;
+    }
+
+    @Override
+    public LifeCycle.State getLifeCycleState() {
+      return LifeCycle.State.PAUSED;
+    }
+
+    @Override
+    public void reinitialize() {
+      mayBegin.join();
+      setLastAppliedTermIndex(storage.loadLatestSnapshot().getTermIndex());
+      mayEnd.join();
+    }
+
+    @Override
+    public CompletableFuture<Void> truncate(long index) {
+      return mayTruncate;
+    }
+
+    void release() {
+      List.of(mayBegin, mayEnd, mayTruncate).forEach(step -> step.complete(null));
+    }
+  }
+
+  /** Starts a follower that has the uncommitted entries 0 to 5 of term 1. */
+  private RaftServer.Division followerWithEntries() throws IOException {
+    ratis.stateMachines = () -> loading;
+    RaftServer.Division follower = ratis.of("a", "b", "c").start("b");
+    follower
+        .getRaftServer()
+        .appendEntries(entries(follower, 6).toBuilder().setLeaderCommit(-1).build());
+    return follower;
+  }
+
+  private static void install(RaftServer.Division follower, long term, long index)
+      throws IOException {
+    follower
+        .getRaftServer()
+        .installSnapshot(
+            new ScriptedLeader(follower, term)
+                .snapshot(
+                    index, new byte[1], ScriptedLeader.voters(term, index + 2, "a", "b", "d")));
+  }
+
+  private static AppendEntriesRequestProto entry(
+      RaftServer.Division follower, long term, long index) {
+    return new ScriptedLeader(follower, term)
+        .append(1, -1, List.of(ScriptedLeader.data(term, index, new byte[1])));
+  }
+
+  @Test
+  void followerKeepsALogThatConflictsWithAReceivedSnapshot() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+
+    install(follower, 2, 3);
+
+    assertThat(follower.getRaftLog().getLastCommittedIndex()).isEqualTo(3);
+    assertThat(follower.getRaftLog().getTermIndex(3))
+        .as(needs(LeaderRequests.class))
+        .isEqualTo(TermIndex.valueOf(1, 3));
+  }
+
+  @Test
+  void followerForgetsThatItHasWrittenTheEntriesAfterAMatchingSnapshot() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+
+    install(follower, 1, 3);
+
+    assertThat(follower.getRaftLog().getNextIndex()).isEqualTo(6);
+    assertThat(follower.getRaftLog().getFlushIndex()).as(needs(LeaderRequests.class)).isEqualTo(3);
+  }
+
+  @Test
+  void snapshotThatArrivesDuringALoadIsNeverLoaded() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+    loading.mayBegin.complete(null);
+    install(follower, 1, 10);
+    PlainRatis.await(() -> loading.getLastAppliedTermIndex().getIndex() == 10);
+
+    install(follower, 1, 20);
+    loading.storage.loadLatestSnapshot(); // Otherwise, the server could not be closed.
+    loading.release();
+
+    assertStays(LeaderRequests.class, () -> loading.getLastAppliedTermIndex().getIndex() == 10);
+  }
+
+  @Test
+  void followerVotesByItsFormerSnapshotUntilItLoadsTheReceivedOne() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+    Files.createFile(loading.storage.getSnapshotFile(1, 1).toPath());
+    loading.storage.loadLatestSnapshot();
+
+    install(follower, 1, 10);
+
+    assertThat(votesFor(follower, TermIndex.valueOf(1, 2)))
+        .as(needs(LeaderRequests.class))
+        .isTrue();
+  }
+
+  private static boolean votesFor(RaftServer.Division follower, TermIndex last) throws IOException {
+    return follower
+        .getRaftServer()
+        .requestVote(
+            StaleVotersTest.request(follower, "a", 2, 0).toBuilder()
+                .setCandidateLastEntry(last.toProto())
+                .build())
+        .getServerReply()
+        .getSuccess();
+  }
+
+  @Test
+  void followerAdoptsTheVotersOfASnapshotThatItRejects() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+    follower.getRaftServer().appendEntries(entry(follower, 2, 6));
+
+    install(follower, 1, 3);
+
+    assertThat(loading.getLatestSnapshot()).isNull();
+    assertThat(Division.of(follower).members()).as(needs(LeaderRequests.class)).contains("d");
+  }
+
+  @Test
+  void followerReturnsToItsOldVotersAtTheFirstEntryAfterASnapshot() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+    install(follower, 1, 10);
+    assertThat(Division.of(follower).members()).contains("d");
+
+    follower.getRaftServer().appendEntries(entry(follower, 1, 11));
+
+    assertThat(Division.of(follower).members())
+        .as(needs(LeaderRequests.class))
+        .containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void heartbeatWithoutAPreviousEntryCommitsTheFirstEntryOfAnotherLeader() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+
+    follower.getRaftServer().appendEntries(new ScriptedLeader(follower, 2).append(0, 9, List.of()));
+
+    assertThat(follower.getRaftLog().getLastCommittedIndex())
+        .as(needs(LeaderRequests.class))
+        .isZero();
+  }
+
+  @Test
+  @SuppressWarnings("try") // The lock only delays the append.
+  void followerAcknowledgesAnEntryAfterVotingForACandidateThatLacksIt() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+    var append =
+        new FutureTask<>(() -> follower.getRaftServer().appendEntries(entry(follower, 1, 6)));
+
+    try (var unused = ((RaftLogBase) follower.getRaftLog()).readLock()) {
+      new Thread(append).start();
+      PlainRatis.await(
+          () -> follower.getInfo().getRoleInfoProto().getFollowerInfo().getOutstandingOp() > 0);
+      assertThat(votesFor(follower, TermIndex.valueOf(1, 5))).isTrue();
+    }
+
+    assertThat(append.get().getResult())
+        .as(needs(DurableReplies.class))
+        .isEqualTo(AppendResult.SUCCESS);
+    assertThat(DurableReplies.isPremature(append.get(), follower)).isTrue();
+  }
+
+  @Test
+  void entryThatReplacesAnotherCountsAsSyncedBeforeItIsWritten() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+    loading.mayTruncate = new CompletableFuture<>();
+
+    var append = follower.getRaftServer().appendEntriesAsync(entry(follower, 2, 3));
+
+    assertThat(follower.getRaftLog().getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(2, 3));
+    assertThat(follower.getRaftLog().getFlushIndex()).as(needs(LogTruncation.class)).isEqualTo(5);
+    assertThat(append).isNotDone();
+  }
+
+  @Test
+  void oneUnreadableDigestHidesAllSnapshots() throws Exception {
+    followerWithEntries();
+    Files.createFile(Path.of(loading.storage.getSnapshotFile(1, 1) + ".md5"));
+    Files.createFile(loading.storage.getSnapshotFile(1, 1).toPath());
+    MD5FileUtil.computeAndSaveMd5ForFile(
+        Files.createFile(loading.storage.getSnapshotFile(1, 2).toPath()).toFile());
+
+    assertThat(loading.storage.loadLatestSnapshot()).as("MetadataRepair is still needed").isNull();
+  }
+
   @Test
   void entriesForAClosingMemberAreLoggedAsErrors() throws Exception {
     RaftServer.Division follower = ratis.of("a", "b").start("b");
@@ -379,7 +593,7 @@ class RatisBehaviourTest {
 
     assertThat(artifact.getProperty("version"))
         .as(
-            "review TransportInitializer, DiskSpace, LogFiles, OpenSegment, SnapshotFailures, StaleVoters, VoteFile, VoterFiles and RaftSnapshots.prepareInstallation")
+            "review TransportInitializer, DiskSpace, LeaderRequests, LogTruncation, ReplicaStateMachine.isIdle, LogFiles, OpenSegment, SnapshotFailures, StaleVoters, VoteFile, VoterFiles and RaftSnapshots.prepareInstallation")
         .isEqualTo("3.3.0");
   }
 
