@@ -609,7 +609,11 @@ final class RaftNode implements AutoCloseable {
             .setMessage(message)
             .setType(type)
             .build();
-    return callRatis(() -> division().requests().submitClientRequestAsync(request))
+    // Ratis closes the member if the callback of a read adds another read to the queue that it is
+    // iterating over. The server passes such a read to another thread.
+    boolean nested = request.isReadOnly() && stateMachine.isApplyingThread();
+    return callRatis(
+            () -> (nested ? started() : division().requests()).submitClientRequestAsync(request))
         .thenApply(
             reply -> {
               if (ReplicaStateMachine.isNotApplied(reply.getMessage())) {

@@ -291,8 +291,17 @@ final class RaftSnapshots implements AutoCloseable {
       return;
     }
     if (isDue()) {
+      // The log would never be compacted if each entry started a snapshot instead.
+      boolean compactFirst = compactFrom != null && hasCome(compactFrom);
+      Runnable work =
+          () -> {
+            if (compactFirst) {
+              onTaken.run();
+            }
+            write(replica, onTaken);
+          };
       // If the JVM has no thread, the next entry tries again.
-      if (ThreadStarts.tryStart(threads.newThread(() -> write(replica, onTaken)))) {
+      if (ThreadStarts.tryStart(threads.newThread(work))) {
         writing = true;
         bytesSince = 0;
       }

@@ -98,6 +98,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
   /** The thread of Ratis that has loaded a received snapshot. */
   private @Nullable Thread loader;
 
+  private volatile @Nullable Thread applier;
   private volatile @Nullable Thread logWriter;
 
   /** Whether the member has failed. If so, no later entry may be applied. */
@@ -392,6 +393,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
    * close the member permanently without notifying the store or its callers.
    */
   private CompletableFuture<Message> apply(Step step) {
+    applier = Thread.currentThread();
     for (int tries = 0; ; tries++) {
       applying.lock();
       try {
@@ -444,6 +446,10 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
       return CompletableFuture.failedFuture(closed);
     }
     return super.truncate(index);
+  }
+
+  boolean isApplyingThread() {
+    return Thread.currentThread().equals(applier);
   }
 
   @Nullable Thread logWriter() {

@@ -263,6 +263,18 @@ class ReceivedSnapshotTest {
   }
 
   @Test
+  void votersSurviveRequestsThatReplaceOrRepeatEntries() throws Exception {
+    Follower follower = new Follower();
+    follower.append(1, 0, -1, voters(1, 0), write(1, 1));
+
+    follower.append(2, 1, -1, voters(2, 1), ScriptedLeader.voters(2, 2, "a", "b", "e"));
+    assertThat(Division.of(follower.member).members()).containsExactly("a", "b", "e");
+
+    follower.append(2, 1, -1, voters(2, 1));
+    assertThat(Division.of(follower.member).members()).containsExactly("a", "b", "e");
+  }
+
+  @Test
   void snapshotOfAFormerLeaderChangesNoVoters() throws Exception {
     Follower follower = new Follower();
     follower.append(2, 0, 0, voters(2, 0));

@@ -1,5 +1,6 @@
 package io.swarm4j.raft.internal.jvm;
 
+import io.swarm4j.raft.internal.ratis.AppendRequests;
 import io.swarm4j.raft.internal.ratis.DurableReplies;
 import io.swarm4j.raft.internal.ratis.LeaderRequests;
 import io.swarm4j.raft.internal.ratis.StaleVoters;
@@ -156,6 +157,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     VotingFloor.learn(request, member);
     return LeaderRequests.of(member)
         .append(request, member, peer::appendEntriesAsync)
+        .thenApply(reply -> AppendRequests.acknowledging(request, reply))
         .thenCompose(
             reply ->
                 DurableReplies.isPremature(reply, member)

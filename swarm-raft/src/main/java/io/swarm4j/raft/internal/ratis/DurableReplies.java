@@ -58,7 +58,8 @@ public final class DurableReplies implements ServerInterceptor {
 
   private static boolean hasEnded(long term, RaftServer.Division member) {
     if (!member.getInfo().isFollower()) {
-      return true; // A candidate that closes itself holds the lock, and waits for this thread.
+      // A candidate that closes itself holds the lock, and waits for this thread.
+      return term < member.getInfo().getCurrentTerm();
     }
     synchronized (member) { // Ratis holds this lock while it decides a vote.
       return term < member.getInfo().getCurrentTerm();
@@ -79,6 +80,8 @@ public final class DurableReplies implements ServerInterceptor {
   /** Returns the reply, or a refusal that makes the leader send the entries again. */
   private AppendEntriesReplyProto durable(AppendEntriesReplyProto reply) throws IOException {
     RaftServer.Division division = division();
+    // This is read first, so that the leader repeats an entry even if its sync ends right now.
+    long unsynced = firstUnsynced(division);
     if (!isPremature(reply, division)) {
       return reply;
     }
@@ -86,7 +89,7 @@ public final class DurableReplies implements ServerInterceptor {
         .setServerReply(reply.getServerReply().toBuilder().setSuccess(false))
         .setResult(AppendResult.INCONSISTENCY)
         .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
-        .setNextIndex(firstUnsynced(division))
+        .setNextIndex(unsynced)
         .build();
   }
 

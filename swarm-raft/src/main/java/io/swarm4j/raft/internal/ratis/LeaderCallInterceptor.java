@@ -1,12 +1,16 @@
 package io.swarm4j.raft.internal.ratis;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -41,13 +45,31 @@ public final class LeaderCallInterceptor implements ServerInterceptor {
       call.request(1);
       return new SnapshotCall<>(call);
     }
-    ServerCall.Listener<Q> ratis = next.startCall(call, headers);
-    return AppendCalls.isAppendEntries(call) ? new AppendCall<>(ratis) : ratis;
+    if (!AppendCalls.isAppendEntries(call)) {
+      return next.startCall(call, headers);
+    }
+    Map<Long, AppendEntriesRequestProto> replaced = new ConcurrentHashMap<>();
+    ServerCall<Q, A> replies =
+        new SimpleForwardingServerCall<>(call) {
+          @Override
+          @SuppressWarnings("unchecked") // The replacement has the type of the original.
+          public void sendMessage(A message) {
+            AppendEntriesReplyProto reply = (AppendEntriesReplyProto) message;
+            AppendEntriesRequestProto request = replaced.remove(reply.getServerReply().getCallId());
+            super.sendMessage(
+                request == null ? message : (A) AppendRequests.acknowledging(request, reply));
+          }
+        };
+    return new AppendCall<>(next.startCall(replies, headers), replaced);
   }
 
   private final class AppendCall<Q> extends SimpleForwardingServerCallListener<Q> {
-    AppendCall(ServerCall.Listener<Q> ratis) {
+    /** The unanswered requests that Ratis has received as heartbeats, by their call ids. */
+    private final Map<Long, AppendEntriesRequestProto> replaced;
+
+    AppendCall(ServerCall.Listener<Q> ratis, Map<Long, AppendEntriesRequestProto> replaced) {
       super(ratis);
+      this.replaced = replaced;
     }
 
     @Override
@@ -55,7 +77,16 @@ public final class LeaderCallInterceptor implements ServerInterceptor {
       AppendEntriesRequestProto request = (AppendEntriesRequestProto) message;
       try {
         RaftServer.Division member = addressee(request.getServerRequest());
-        LeaderRequests.of(member).append(request, member, this::forward);
+        LeaderRequests.of(member)
+            .append(
+                request,
+                member,
+                prepared -> {
+                  if (prepared.getEntriesCount() < request.getEntriesCount()) {
+                    replaced.put(request.getServerRequest().getCallId(), request);
+                  }
+                  return forward(prepared);
+                });
       } catch (IOException refused) {
         // Only Ratis may write to the call. It rejects a request whose previous entry it lacks.
         forward(

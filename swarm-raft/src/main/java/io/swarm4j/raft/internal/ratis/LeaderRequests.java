@@ -96,7 +96,7 @@ public final class LeaderRequests {
       RaftServer.Division member,
       CheckedFunction<AppendEntriesRequestProto, T, IOException> ratis)
       throws IOException {
-    AppendEntriesRequestProto limited = withoutUncheckedCommit(request);
+    AppendEntriesRequestProto limited = AppendRequests.withoutUncheckedCommit(request);
     if (request.getEntriesCount() == 0 || !awaitTurn(request.getLeaderTerm(), member)) {
       return ratis.apply(limited);
     }
@@ -104,23 +104,12 @@ public final class LeaderRequests {
       if (owner.needsSnapshot()) {
         throw new IOException("manager " + member.getId() + " waits for a newer snapshot");
       }
-      return ratis.apply(limited);
+      return ratis.apply(AppendRequests.prepare(limited, member));
+    } catch (IllegalStateException logNotOpen) {
+      throw new IOException(logNotOpen);
     } finally {
       turn.unlock();
     }
-  }
-
-  /**
-   * Limits the commit index of a request that names no previous entry. Ratis would commit one entry
-   * more than the request has, although that entry may be from another leader.
-   */
-  private static AppendEntriesRequestProto withoutUncheckedCommit(
-      AppendEntriesRequestProto request) {
-    return request.hasPreviousLog()
-        ? request
-        : request.toBuilder()
-            .setLeaderCommit(Math.min(request.getLeaderCommit(), request.getEntriesCount() - 1L))
-            .build();
   }
 
   /**

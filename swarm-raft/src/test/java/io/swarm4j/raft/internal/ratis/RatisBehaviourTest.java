@@ -425,6 +425,39 @@ class RatisBehaviourTest {
   }
 
   @Test
+  void followerForgetsTheVotersInARequestThatReplacesEntries() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+
+    follower
+        .getRaftServer()
+        .appendEntries(
+            new ScriptedLeader(follower, 2)
+                .append(1, 3, List.of(ScriptedLeader.voters(2, 3, "a", "b", "d"))));
+
+    assertThat(follower.getRaftLog().get(3).hasConfigurationEntry()).isTrue();
+    assertThat(Division.of(follower).members())
+        .as(needs(AppendRequests.class))
+        .containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void followerForgetsTheVotersBehindARepeatedEntry() throws Exception {
+    RaftServer.Division follower = followerWithEntries();
+    follower
+        .getRaftServer()
+        .appendEntries(
+            new ScriptedLeader(follower, 1)
+                .append(1, -1, List.of(ScriptedLeader.voters(1, 6, "a", "b", "d"))));
+
+    follower.getRaftServer().appendEntries(entry(follower, 1, 5));
+
+    assertThat(follower.getRaftLog().get(6).hasConfigurationEntry()).isTrue();
+    assertThat(Division.of(follower).members())
+        .as(needs(AppendRequests.class))
+        .containsExactly("a", "b", "c");
+  }
+
+  @Test
   void heartbeatWithoutAPreviousEntryCommitsTheFirstEntryOfAnotherLeader() throws Exception {
     RaftServer.Division follower = followerWithEntries();
 
