@@ -40,7 +40,6 @@ import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -253,16 +252,12 @@ final class ProcessContainer extends SteppedContainer implements TaskLease.Guard
 
   private @Nullable List<String> localVolumes() {
     long self = ProcessHandle.current().pid();
-    try {
-      return FenceLabels.isSingleWriter(context.service())
-          ? spec().mounts().stream()
-              .filter(mount -> mount.isLocalData() && MountedShares.isLocal(self, folderOf(mount)))
-              .map(Mount::target)
-              .toList()
-          : null;
-    } catch (UncheckedIOException unknown) {
-      return null; // The volumes count as unchecked.
-    }
+    return FenceLabels.isSingleWriter(context.service())
+        ? spec().mounts().stream()
+            .filter(mount -> mount.isLocalData() && MountedShares.isLocal(self, folderOf(mount)))
+            .map(Mount::target)
+            .toList()
+        : null;
   }
 
   private String folderOf(Mount mount) {

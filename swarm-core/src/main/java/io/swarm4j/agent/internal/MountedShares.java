@@ -34,15 +34,13 @@ public final class MountedShares {
   /**
    * Checks whether a folder is on a file system of this machine alone. This method blocks.
    *
+   * <p>If the mounts cannot be read, the folder counts as local. That keeps its task on this node,
+   * whereas any other answer could let the task start elsewhere without its data.
+   *
    * @param pid the process whose view of the file systems the task gets
-   * @throws UncheckedIOException if the mounts of that process cannot be read
    */
   public static boolean isLocal(long pid, String folder) {
-    String mounts = MarkedProcesses.read(pid, "mountinfo");
-    if (mounts.isEmpty()) {
-      throw new UncheckedIOException(new IOException("/proc/" + pid + "/mountinfo cannot be read"));
-    }
-    String type = typeOf(resolved(pid, folder), mounts);
+    String type = typeOf(resolved(pid, folder), MarkedProcesses.read(pid, "mountinfo"));
     return !SHARED_TYPE.matcher(type).matches() && !REMOTE_TYPE.matcher(type).matches();
   }
 

@@ -3,11 +3,9 @@ package io.swarm4j.agent.internal;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.Mount;
 import io.swarm4j.testing.TestJvm;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,10 +32,9 @@ class MountedSharesTest {
   }
 
   @Test
-  void unreadableMountsAreNotTakenForALocalDisk() {
-    assertThatThrownBy(() -> MountedShares.isLocal(Long.MAX_VALUE, "/data"))
-        .isInstanceOf(UncheckedIOException.class)
-        .hasMessageContaining("mountinfo");
+  @EnabledOnOs(OS.LINUX)
+  void folderCountsAsLocalIfTheMountsCannotBeRead() {
+    assertThat(MountedShares.isLocal(Long.MAX_VALUE, "/data")).isTrue();
   }
 
   @Test
