@@ -609,11 +609,11 @@ final class RaftNode implements AutoCloseable {
             .setMessage(message)
             .setType(type)
             .build();
+    Call call = () -> division().requests().submitClientRequestAsync(request);
     // Ratis closes the member if the callback of a read adds another read to the queue that it is
-    // iterating over. The server passes such a read to another thread.
+    // iterating over.
     boolean nested = request.isReadOnly() && stateMachine.isApplyingThread();
-    return callRatis(
-            () -> (nested ? started() : division().requests()).submitClientRequestAsync(request))
+    return (nested ? callOnNewThread(call) : callRatis(call))
         .thenApply(
             reply -> {
               if (ReplicaStateMachine.isNotApplied(reply.getMessage())) {
@@ -730,6 +730,12 @@ final class RaftNode implements AutoCloseable {
   /** An asynchronous call to Ratis, which may also throw before it returns a future. */
   private interface Call {
     CompletableFuture<RaftClientReply> make() throws IOException;
+  }
+
+  private CompletionStage<RaftClientReply> callOnNewThread(Call call) {
+    CompletableFuture<CompletionStage<RaftClientReply>> reply = new CompletableFuture<>();
+    runOnNewThread("read", () -> reply.complete(callRatis(call)));
+    return reply.thenCompose(stage -> stage);
   }
 
   private static CompletionStage<RaftClientReply> callRatis(Call call) {
