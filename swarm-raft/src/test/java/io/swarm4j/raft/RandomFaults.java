@@ -313,7 +313,7 @@ final class RandomFaults {
     } catch (UnavailableException stopped) {
       return stopped.getMessage();
     }
-    for (CheckedManager manager : managers.values()) {
+    for (CheckedManager manager : List.copyOf(managers.values())) {
       if (!voters.contains(manager.id())) {
         manager.stop(false);
         awaitClosed(manager);
