@@ -40,6 +40,8 @@ import org.slf4j.LoggerFactory;
 final class RandomFaults {
   private static final Logger LOG = LoggerFactory.getLogger(RandomFaults.class);
   private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("raft.patience", 180));
+  private static final Duration NO_PROGRESS = Duration.ofSeconds(15);
+  private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration MOVE = Duration.ofMillis(1500);
   private static final Duration BRIEF = Duration.ofMillis(400);
 
@@ -58,6 +60,7 @@ final class RandomFaults {
   private final Set<String> leaving = new HashSet<>();
   private final List<String> moves = new ArrayList<>();
   private CompletableFuture<Void> voterChange;
+  private RaftTiming timing = TestGroup.QUICK;
   private boolean keysWithheld;
   private int lastNumber;
 
@@ -269,8 +272,17 @@ final class RandomFaults {
     links.minority().clear();
     managers.values().forEach(CheckedManager::endFaults);
     long start = System.nanoTime();
+    long confirmed = history.confirmedRevision();
+    long progress = start;
     for (String obstacle = trySettle(); !obstacle.isEmpty(); obstacle = trySettle()) {
       verify();
+      if (history.confirmedRevision() > confirmed) {
+        confirmed = history.confirmedRevision();
+        progress = System.nanoTime();
+      } else if (System.nanoTime() - progress > NO_PROGRESS.toNanos() && slowDownIfStarved()) {
+        start = System.nanoTime();
+        progress = start;
+      }
       if (System.nanoTime() - start > PATIENCE.toNanos()) {
         throw new AssertionError(obstacle + ", " + PATIENCE + " after the last fault");
       }
@@ -280,6 +292,29 @@ final class RandomFaults {
     voterChange = null;
     keysWithheld = false;
     leaving.clear();
+  }
+
+  /**
+   * Restarts the managers with longer timeouts if the machine is too slow for an election, which
+   * starts several threads. On a machine that is fast enough, no restart hides a stuck election.
+   */
+  private boolean slowDownIfStarved() throws Exception {
+    long start = System.nanoTime();
+    for (int i = 0; i < 10; i++) {
+      Thread probe = new Thread(() -> {});
+      probe.start();
+      probe.join();
+    }
+    Duration timeout = timing.electionAfter();
+    if (System.nanoTime() - start < timeout.toNanos()
+        || timeout.compareTo(MAX_ELECTION_TIMEOUT) > 0) {
+      return false;
+    }
+    timing = new RaftTiming(timeout.multipliedBy(3), timeout.multipliedBy(3));
+    note("slow down to " + timing.electionAfter());
+    managers.values().forEach(manager -> manager.stop(false));
+    restartStopped();
+    return true;
   }
 
   /**
@@ -369,7 +404,7 @@ final class RandomFaults {
                 folder,
                 founders,
                 links.plug(id),
-                TestGroup.QUICK,
+                timing,
                 keys,
                 this::keysOfLeader,
                 snapshotAfter,
@@ -418,10 +453,10 @@ final class RandomFaults {
     moves.add(move.replace(directory.getFileName() + "-", ""));
   }
 
-  private static boolean succeeds(CompletionStage<?> call) {
+  private boolean succeeds(CompletionStage<?> call) {
     return call.handle((result, failure) -> failure == null)
         .toCompletableFuture()
-        .completeOnTimeout(false, MOVE.toMillis(), TimeUnit.MILLISECONDS)
+        .completeOnTimeout(false, 5 * timing.electionAfter().toMillis(), TimeUnit.MILLISECONDS)
         .join();
   }
 
