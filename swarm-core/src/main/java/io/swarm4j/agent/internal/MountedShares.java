@@ -34,6 +34,9 @@ public final class MountedShares {
   /**
    * Checks whether a folder is on a file system of this machine alone. This method blocks.
    *
+   * <p>If the mounts cannot be read, the folder counts as local. That keeps its task on this node,
+   * whereas any other answer could let the task start elsewhere without its data.
+   *
    * @param pid the process whose view of the file systems the task gets
    */
   public static boolean isLocal(long pid, String folder) {

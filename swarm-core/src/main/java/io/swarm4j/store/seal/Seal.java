@@ -2,6 +2,7 @@ package io.swarm4j.store.seal;
 
 import io.swarm4j.model.Internal;
 import io.swarm4j.store.CorruptDataException;
+import io.swarm4j.store.internal.KeySource;
 import io.swarm4j.time.Chance;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -183,6 +184,8 @@ public final class Seal {
       KeyRing more = missingKeySource.get();
       if (more.has(dataKey)) {
         use(more);
+      } else if (missingKeySource instanceof KeySource source) {
+        source.lacks(dataKey);
       }
     }
     return derived(dataKey, salt);

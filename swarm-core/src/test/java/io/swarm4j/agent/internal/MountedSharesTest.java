@@ -32,6 +32,12 @@ class MountedSharesTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
+  void folderCountsAsLocalIfTheMountsCannotBeRead() {
+    assertThat(MountedShares.isLocal(Long.MAX_VALUE, "/data")).isTrue();
+  }
+
+  @Test
   @Tag("slow")
   @Timeout(120)
   @EnabledOnOs(OS.LINUX)
