@@ -133,8 +133,13 @@ final class MachinePower {
     Loop watchdog = newLoop(machine, "-lease");
     machine.agentLoop = loop;
     machine.watchdog = watchdog;
+    machine.runtime.mount(machine.disk);
     machine.agent =
-        new AgentAssembly(machine.id, machine.address, machine.runtime, UnaryOperator.identity())
+        new AgentAssembly(
+                machine.id,
+                machine.address,
+                machine.disk.attachedTo(machine.runtime),
+                UnaryOperator.identity())
             .agent(
                 cluster.options().parts().agentLoop(machine.name, loop),
                 watchdog,

@@ -220,6 +220,7 @@ class SimulatedContainer implements Container, TaskLease.Guarded {
     if (neverStarts != null) {
       return CompletableFuture.failedFuture(neverStarts);
     }
+    runtime.provideVolumes(context);
     startedAt = runtime.loop().now();
     runtime.started(this);
     if (behaviour.exitAfter() != null) {

@@ -23,6 +23,7 @@ final class SimulatedMachine {
   final String name;
   final String address;
   final Loop hardware;
+  final SimulatedDisk disk = new SimulatedDisk();
   SimulatedRuntime runtime;
 
   /** The name under which the machine's next process registers, or null if it was never renamed. */

@@ -49,6 +49,7 @@ public final class SimulatedRuntime implements Runtime {
   private Duration extraDelay = Duration.ZERO;
   private double failures;
   private Consumer<SimulatedContainer> starts = task -> {};
+  private @Nullable SimulatedDisk disk;
   private boolean closed;
   private boolean poweredOff;
 
@@ -315,5 +316,23 @@ public final class SimulatedRuntime implements Runtime {
         .filter(SimulatedWriter.class::isInstance)
         .map(SimulatedWriter.class::cast)
         .toList();
+  }
+
+  /**
+   * Makes the tasks of this runtime keep their volumes on a disk. By default, mounts have no
+   * effect.
+   */
+  void mount(SimulatedDisk newDisk) {
+    disk = newDisk;
+  }
+
+  void provideVolumes(TaskContext task) {
+    if (disk != null) {
+      disk.provide(task);
+    }
+  }
+
+  List<SimulatedContainer> containers() {
+    return List.copyOf(containers.values());
   }
 }

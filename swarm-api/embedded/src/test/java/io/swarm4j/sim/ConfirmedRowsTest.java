@@ -1,0 +1,58 @@
+package io.swarm4j.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Runs {@link DatabaseOperations} with many seeds. Choose them with {@code
+ * -Dswarm4j.rows.seeds=2000} and {@code -Dswarm4j.rows.first=1}. A run of one seed prints its
+ * trace.
+ */
+@Tag("slow")
+class ConfirmedRowsTest {
+  @Test
+  @Timeout(3600)
+  void everyTaskFindsTheConfirmedRowsOfItsSlot() {
+    int first = Integer.getInteger("swarm4j.rows.first", 1);
+    int count = Integer.getInteger("swarm4j.rows.seeds", 60);
+    Map<String, List<Integer>> seedsByFlaw = new TreeMap<>();
+    int startsOnData = 0;
+    for (int seed = first; seed < first + count; seed++) {
+      try (DatabaseOperations operations = new DatabaseOperations(seed, count == 1 ? 10_000 : 1)) {
+        List<Object> flaws = new ArrayList<>();
+        try {
+          operations.run();
+        } catch (InvariantViolation | RuntimeException failure) {
+          flaws.add(failure.toString().lines().findFirst().orElseThrow());
+        }
+        flaws.addAll(operations.rows.flaws.keySet());
+        for (Object flaw : flaws) {
+          seedsByFlaw.computeIfAbsent(flaw.toString(), any -> new ArrayList<>()).add(seed);
+        }
+        startsOnData += operations.rows.startsOnData;
+        if (count == 1) {
+          operations.sim.trace().newest().forEach(System.out::println);
+        }
+      }
+    }
+    System.out.println(count + " seeds had " + startsOnData + " starts on confirmed rows");
+    assertThat(
+            seedsByFlaw.entrySet().stream()
+                .map(
+                    flaw ->
+                        flaw.getKey()
+                            + " in "
+                            + flaw.getValue().size()
+                            + " seeds, such as "
+                            + flaw.getValue().stream().limit(8).toList()))
+        .isEmpty();
+    assertThat(startsOnData).isGreaterThanOrEqualTo(count);
+  }
+}

@@ -1,0 +1,309 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.SimulatedSwarm;
+import io.swarm4j.Swarm;
+import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.Volume;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Chance;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Draws the actions of operators and tenants on a database, an application with uploads, and their
+ * backups, while {@link ConfirmedRows} judges the data.
+ */
+final class DatabaseOperations implements AutoCloseable {
+  private static final int STEPS = 20;
+  private static final List<String> WORKERS = List.of("w1", "w2", "w3");
+  private static final List<String> DATABASES = List.of("db", "pg", "sql");
+
+  final SimulatedSwarm sim;
+  final ConfirmedRows rows;
+  private final SimulatedCluster cluster;
+  private final Chance chance;
+  private final Swarm scope;
+  private final ScopeId scopeId;
+  private final String data;
+  private final boolean mayPrefer;
+  private final Map<String, Map<Held, Set<Integer>>> unmounted = new TreeMap<>();
+  private View backup;
+
+  /** Whether an action may have left the database waiting for a decision. */
+  private boolean needsDecision;
+
+  DatabaseOperations(long seed, int keptTrace) {
+    chance = Chance.seeded(seed);
+    sim =
+        SimulatedSwarm.builder()
+            .seed(seed)
+            .managers(1)
+            .workers(WORKERS.size())
+            .keptTrace(keptTrace)
+            .image("db", SimulatedImage.INSTANT.withStopDelay(Duration.ofSeconds(6)))
+            .image("dump", SimulatedImage.exits(Duration.ofSeconds(30), 0))
+            .start();
+    cluster = sim.cluster();
+    boolean tenant = chance.withProbability(0.5);
+    scope = tenant ? sim.swarm().scopes().create("acme", ScopeQuota.NONE) : sim.swarm();
+    scopeId = tenant ? sim.swarm().scopes().get("acme").id() : null;
+    data = any(List.of("data", "data-{{.Task.Slot}}"));
+    mayPrefer = chance.withProbability(0.4);
+    needsDecision = mayPrefer;
+    rows = new ConfirmedRows(sim, scope);
+  }
+
+  void run() {
+    sim.swarm().nodes().availability("m1", Node.Availability.PAUSE);
+    backup = cluster.view();
+    createDatabase();
+    scope.services().create(spec("web", "web").withVolume("uploads", "/uploads"));
+    for (int i = 0; i < STEPS; i++) {
+      pass(1 + chance.nextInt(25));
+      try {
+        step(i);
+      } catch (ConflictException | NotFoundException refused) {
+        cluster.note("refused: " + refused.getMessage());
+      }
+    }
+    List.copyOf(unmounted.keySet()).forEach(this::toggleDisk);
+    WORKERS.forEach(this::activate);
+    pass(60);
+    if (!needsDecision) {
+      requireRunning(List.of(database(), "web"));
+    }
+    List<String> all =
+        scope.services().list().stream()
+            .map(Service::name)
+            .filter(name -> !name.equals("dump"))
+            .toList();
+    all.forEach(
+        name ->
+            scope.services().update(name, spec -> spec.withLabel(ConfirmedRows.POLICY, "prefers")));
+    pass(60);
+    requireRunning(all);
+  }
+
+  private void step(int number) {
+    String node = any(WORKERS);
+    switch (chance.nextInt(18)) {
+      case 0, 1 -> scope.services().scale(database(), chance.nextInt(4));
+      case 2, 3 -> {
+        remove(database());
+        pass(any(List.of(0, 0, 20)));
+        createDatabase();
+      }
+      case 4 ->
+          scope.services().update(database(), spec -> withMounts(spec.withImage("db:" + number)));
+      case 5 -> scope.services().rollback(database());
+      case 6 -> scope.services().update(database(), this::withPolicy);
+      case 7, 8 -> createBackup();
+      case 9 -> sim.swarm().nodes().availability(node, Node.Availability.DRAIN);
+      case 10 -> cluster.powerOff(node, false);
+      case 11 -> WORKERS.forEach(this::activate);
+      case 12 -> whileAsleep(() -> prune(node));
+      case 13 -> toggleDisk(node);
+      case 14 -> whileAsleep(() -> move(node));
+      case 15 -> whileAsleep(this::giveUp);
+      case 16 -> restore();
+      default -> cluster.deposeLeader();
+    }
+    if (number == 0 || chance.withProbability(0.1)) {
+      backup = cluster.view();
+      cluster.note("a backup is taken");
+    }
+  }
+
+  private <T> T any(List<T> choices) {
+    return choices.get(chance.nextInt(choices.size()));
+  }
+
+  private void pass(int seconds) {
+    for (int left = seconds; left > 0; left -= 10) {
+      sim.pass(Duration.ofSeconds(Math.min(left, 10)));
+      rows.tick();
+    }
+  }
+
+  private boolean exists(String name) {
+    return scope.services().list().stream().anyMatch(service -> service.name().equals(name));
+  }
+
+  private String database() {
+    return DATABASES.stream().filter(this::exists).findFirst().orElse("db");
+  }
+
+  private void remove(String name) {
+    if (exists(name)) {
+      scope.services().remove(name);
+    }
+  }
+
+  private ServiceSpec spec(String name, String image) {
+    return withPolicy(ServiceSpec.of(name, image));
+  }
+
+  private ServiceSpec withPolicy(ServiceSpec spec) {
+    String policy = mayPrefer ? any(List.of("prefers", "requires")) : "requires";
+    cluster.note(spec.name() + " " + policy);
+    return scopeId != null && policy.equals("requires")
+        ? spec.withLabels(Map.of())
+        : spec.withLabel(ConfirmedRows.POLICY, policy);
+  }
+
+  private ServiceSpec withMounts(ServiceSpec spec) {
+    Mount files = Mount.volume(data, "/data");
+    Mount log = Mount.volume("log", "/log");
+    List<Mount> mounts = any(List.of(List.of(files), List.of(files), List.of(log, files)));
+    return spec.withTask(spec.task().withContainer(spec.task().container().withMounts(mounts)));
+  }
+
+  private void createDatabase() {
+    scope.services().create(withMounts(spec(any(DATABASES), "db")));
+  }
+
+  private String anyDataVolume() {
+    return data.replace("{{.Task.Slot}}", any(List.of("1", "1", "2")));
+  }
+
+  private void createBackup() {
+    String name = any(List.of("backup", "dump"));
+    remove(name);
+    ServiceSpec spec = spec(name, name);
+    for (String volume :
+        any(List.of(List.of(anyDataVolume()), List.of("uploads", anyDataVolume())))) {
+      spec = spec.withMount(Mount.volume(volume, "/" + volume).withReadOnly(true));
+    }
+    scope
+        .services()
+        .create(name.equals("dump") ? spec.withMode(new ServiceMode.ReplicatedJob(1, 1)) : spec);
+  }
+
+  private void activate(String node) {
+    cluster.powerOn(node);
+    sim.swarm().nodes().availability(node, Node.Availability.ACTIVE);
+  }
+
+  private Map<Held, Set<Integer>> disk(String node) {
+    return cluster.machine(node).disk.volumes;
+  }
+
+  private void whileAsleep(Runnable action) {
+    scope.services().scale(database(), 0);
+    pass(15);
+    try {
+      action.run();
+    } finally {
+      scope.services().scale(database(), 1);
+    }
+  }
+
+  /** Prunes at the engine's own socket, where the swarm cannot prevent it. */
+  private void prune(String node) {
+    cluster.note("the volumes of " + node + " are pruned");
+    needsDecision |=
+        disk(node)
+            .keySet()
+            .retainAll(
+                rows.running(node).stream()
+                    .flatMap(task -> SimulatedDisk.mountedBy(task.context()).stream())
+                    .toList());
+  }
+
+  /** Reboots a machine without its volumes, or puts back those that have not been replaced. */
+  private void toggleDisk(String node) {
+    cluster.powerOff(node, false);
+    Map<Held, Set<Integer>> returning = unmounted.remove(node);
+    cluster.note("the disk of " + node + (returning == null ? " is missing" : " is back"));
+    if (returning == null) {
+      unmounted.put(node, new LinkedHashMap<>(disk(node)));
+      disk(node).clear();
+    } else {
+      returning.forEach(disk(node)::putIfAbsent);
+    }
+    cluster.powerOn(node);
+  }
+
+  private void move(String to) {
+    Held volume = new Held(scopeId, anyDataVolume());
+    List<String> homes = rows.machinesOf(volume.name());
+    if (homes.isEmpty()
+        || homes.contains(to)
+        || disk(to).containsKey(volume)
+        || !cluster.running().contains(to)) {
+      return;
+    }
+    String from = any(homes);
+    if (rows.areAllIn(volume.name(), from, disk(from).getOrDefault(volume, Set.of()))) {
+      remove("backup");
+      remove("dump");
+      pass(10);
+      cluster.note(volume.name() + " is copied from " + from + " to " + to);
+      disk(to).put(volume, new TreeSet<>(disk(from).get(volume)));
+      needsDecision = true; // The database's other volume stays behind.
+      scope.volumes().release(volume.name() + "@" + from);
+      WORKERS.forEach(
+          node ->
+              sim.swarm()
+                  .nodes()
+                  .availability(
+                      node, node.equals(to) ? Node.Availability.ACTIVE : Node.Availability.PAUSE));
+      rows.moved(volume.name(), from, to);
+    }
+  }
+
+  private void giveUp() {
+    List<Volume> all = scope.volumes().list();
+    if (all.isEmpty()) {
+      return;
+    }
+    Volume volume = any(all);
+    cluster.note(volume.qualifiedName() + " is given up");
+    if (chance.withProbability(0.5)) {
+      scope.volumes().release(volume.qualifiedName());
+    } else {
+      scope.volumes().delete(volume.qualifiedName());
+    }
+    rows.givenUp(volume.name(), volume.hostname());
+    needsDecision = true;
+  }
+
+  /**
+   * Restores the swarm with all machines on, because no swarm can know what only a dead one knows.
+   */
+  private void restore() {
+    WORKERS.forEach(cluster::powerOn);
+    pass(15);
+    cluster.power().restore(backup);
+    pass(10);
+  }
+
+  private void requireRunning(List<String> services) {
+    services.stream()
+        .filter(this::exists)
+        .flatMap(name -> scope.services().tasks(name).stream())
+        .filter(task -> task.isDesiredAlive() && task.state() != TaskState.RUNNING)
+        .forEach(
+            task -> rows.found(ConfirmedRows.Flaw.NEEDLESS_WAIT, task.id() + " " + task.status()));
+  }
+
+  @Override
+  public void close() {
+    sim.close();
+  }
+}
