@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Lists and releases the named local volumes of all nodes of a swarm. Obtain an instance from
- * {@link Swarm#volumes()}.
+ * Lists, moves and releases the named local volumes of all nodes of a swarm. Obtain an instance
+ * from {@link Swarm#volumes()}.
  *
  * <p>A volume outlives its tasks and its service, and also survives scaling to zero. The next task
  * of a slot runs on the node that has the slot's volume, as {@link
@@ -92,6 +92,40 @@ public interface SwarmVolumes {
    * @since 0.4.0
    */
   default CompletionStage<Void> deleteAsync(String volume) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Makes a node's copy of a volume the data of the volume's slots. Use this method after you have
+   * copied a volume to another node, or to choose between copies that have diverged. Tasks that
+   * wait for the volume then start on that node. No other copy is deleted.
+   *
+   * <p>The node first confirms that it has the copy, which takes up to one heartbeat.
+   *
+   * @param volume the name of the volume. If replicas have different volumes of that name, append
+   *     the node from which the data was copied, as in {@code data@w1}
+   * @param node the id or host name of the node that has the copy
+   * @throws io.swarm4j.model.NotFoundException if there is no such volume or node, or the node has
+   *     no copy
+   * @throws io.swarm4j.model.ConflictException if a task uses another copy of the data, or the
+   *     node's copy holds the data of another slot
+   * @throws io.swarm4j.model.UnavailableException if the node or its engine does not answer
+   * @since 0.10.0
+   */
+  default void accept(String volume, String node) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /**
+   * Accepts a node's copy of a volume asynchronously. See {@link #accept} for the details and the
+   * possible failures.
+   *
+   * @param volume the name of the volume, or {@code name@node}
+   * @param node the id or host name of the node that has the copy
+   * @return a stage that completes when the change is committed
+   * @since 0.10.0
+   */
+  default CompletionStage<Void> acceptAsync(String volume, String node) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());
   }
 }

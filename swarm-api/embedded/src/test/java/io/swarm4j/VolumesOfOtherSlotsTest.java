@@ -49,7 +49,7 @@ class VolumesOfOtherSlotsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aTaskThatGetsAnEmptyCopyIsReported(boolean mountsTwoVolumes) {
+  void aTaskWaitsInsteadOfGettingAnEmptyCopy(boolean mountsTwoVolumes) {
     try (SimulatedSwarm sim = SimulatedSwarm.builder().workers(4).start()) {
       Swarm scope = sim.swarm().scopes().create("acme", ScopeQuota.NONE);
       scope
@@ -70,12 +70,16 @@ class VolumesOfOtherSlotsTest {
                   : copy.withConstraint("node.hostname!=" + home));
       sim.pass(Duration.ofMinutes(1));
 
-      assertThat(scope.services().explain("copy").toString()).contains("without its data", home);
+      assertThat(scope.services().explain("copy").toString())
+          .contains(
+              "0 of 1 running",
+              mountsTwoVolumes ? "volume data-1 is on another node" : "is on node " + home);
+      assertThat(scope.volumes().list()).hasSize(3);
     }
   }
 
   @Test
-  void aTaskWhoseTwoVolumesBelongToServicesOnDifferentNodesIsReported() {
+  void aTaskWhoseTwoVolumesBelongToServicesOnDifferentNodesWaitsOrIsReported() {
     try (SimulatedSwarm sim = SimulatedSwarm.builder().workers(2).start()) {
       Swarm scope = sim.swarm().scopes().create("acme", ScopeQuota.NONE);
       for (String node : List.of("w1", "w2")) {
@@ -93,6 +97,12 @@ class VolumesOfOtherSlotsTest {
           .create(ServiceSpec.of("copy", "copy").withVolume("w1", "/a").withVolume("w2", "/b"));
       sim.pass(Duration.ofMinutes(1));
 
+      assertThat(scope.services().explain("copy").toString())
+          .contains("0 of 1 running", "volume w2 is on another node");
+      scope
+          .services()
+          .update("copy", spec -> spec.withLabel("swarm4j.moves.local-data", "prefers"));
+      sim.pass(Duration.ofMinutes(1));
       assertThat(scope.services().explain("copy").toString()).contains("without its data");
     }
   }

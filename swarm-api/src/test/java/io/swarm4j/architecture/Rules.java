@@ -277,7 +277,7 @@ final class Rules {
                 "whole"))
         .and(
             onlyCall(
-                "Host|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|ScenarioApplication",
+                "Host|VolumesApi|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|ScenarioApplication",
                 Host.class,
                 "whole"))
         .because("a new caller needs a review, and a row in ScopeWalkTest");

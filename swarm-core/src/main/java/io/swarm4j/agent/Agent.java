@@ -46,8 +46,9 @@ import org.slf4j.LoggerFactory;
  * it may be called.
  *
  * <p>Tasks keep running while no manager is reachable, unless their disconnect policy requires them
- * to stop. The agent stores nothing itself. Instead, each new session begins with the complete set
- * of assignments and a report of every task, so that no task is run twice or forgotten.
+ * to stop. The agent stores nothing about its tasks. Instead, each new session begins with the
+ * complete set of assignments and a report of every task, so that no task is run twice or
+ * forgotten.
  */
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
@@ -244,6 +245,15 @@ public final class Agent implements AutoCloseable {
     return names;
   }
 
+  VolumeInventory volumes() {
+    return connection.volumes();
+  }
+
+  /** Returns the state machine of a task, or null if this node does not have the task. */
+  @Nullable TaskRun run(TaskId task) {
+    return runs.get(task);
+  }
+
   Runtime runtime() {
     return runtime;
   }
@@ -351,7 +361,8 @@ public final class Agent implements AutoCloseable {
           new ToManager.Inventory(live),
           meter.remembered(),
           loop.now(),
-          volumes);
+          volumes,
+          volumes().reportForRegistration());
     }
 
     @Override

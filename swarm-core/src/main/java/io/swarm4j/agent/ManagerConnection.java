@@ -1,11 +1,13 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.internal.ReplicatedLink;
+import io.swarm4j.agent.internal.VolumeManifest;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.internal.NodeTiming;
+import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
@@ -106,8 +108,8 @@ final class ManagerConnection {
       Listener listener) {
     this.node = node;
     this.runtime = runtime;
-    this.deleter = new VolumeDeleter(runtime, loop);
     this.volumes = new VolumeInventory(runtime, loop);
+    this.deleter = new VolumeDeleter(runtime, loop, volumes.ledger());
     this.loop = loop;
     this.backoff = new RegistrationDelays(chance);
     this.managers = managers;
@@ -125,6 +127,10 @@ final class ManagerConnection {
    */
   boolean hasSession() {
     return session >= 0;
+  }
+
+  VolumeInventory volumes() {
+    return volumes;
   }
 
   long session() {
@@ -283,6 +289,7 @@ final class ManagerConnection {
   private void closeLink() {
     connection++;
     if (session >= 0) {
+      volumes.ledger().disconnected();
       listener.closed();
     }
     session = -1;
@@ -359,6 +366,11 @@ final class ManagerConnection {
       return;
     }
     expectedSequence++;
+    if (message.manifest() != null) {
+      volumes.receive(
+          Encoded.read(VolumeManifest.class, message.manifest()),
+          !message.complete() && !message.updates().isEmpty());
+    }
     listener.assigned(message);
   }
 
@@ -447,7 +459,8 @@ final class ManagerConnection {
             loop.now(),
             deleter.done(),
             volumes.forHeartbeat(!deleter.done().isEmpty()),
-            imagesToAskAbout()));
+            imagesToAskAbout(),
+            volumes.reportForHeartbeat()));
     planBeat(timing.heartbeatRetry(open instanceof ReplicatedLink to && to.hasOtherManagers()));
     listener.heartbeatSent();
   }

@@ -55,6 +55,7 @@ final class TaskRun {
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private @Nullable Assignment assignment;
   private @Nullable Container container;
+  private @Nullable VolumeGate volumes;
   private TaskState desired = TaskState.READY;
   private TaskStatus status;
   private boolean stopping;
@@ -177,6 +178,10 @@ final class TaskRun {
       if (adopted) {
         resume(latest);
       }
+      if (latest.volumes() != null && !desired.isAfter(TaskState.COMPLETE)) {
+        volumes = volumes == null ? new VolumeGate(agent, loop, this) : volumes;
+        volumes.update(latest.volumes());
+      }
       if (container == null && !isOver()) {
         accept(latest);
       } else {
@@ -287,7 +292,21 @@ final class TaskRun {
     made.onProgress(reason -> loop.execute(() -> progress(reason)));
     made.onLinger(why -> loop.execute(() -> lingers(why)));
     readiness.followAddress(made);
-    then(made.prepare(), done -> prepared());
+    Runnable prepare = () -> then(made.prepare(), done -> prepared());
+    if (volumes == null) {
+      prepare.run();
+    } else {
+      volumes.beforePreparation(made, prepare);
+    }
+  }
+
+  /** Runs a step that was delayed, and fails the task if the step throws. */
+  void attempt(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException fault) {
+      fail(fault);
+    }
   }
 
   private void progress(Reason reason) {
@@ -326,13 +345,18 @@ final class TaskRun {
     if (desired.isAfter(TaskState.COMPLETE)) {
       stop(StopCause.desired(grace(), assignment().task().status()));
     } else if (desired.isAfter(TaskState.READY) && status.state() == TaskState.READY) {
-      if (agent.admit(this)) {
-        start();
+      if (volumes == null) {
+        startIfAdmitted();
+      } else {
+        volumes.beforeStart(this::startIfAdmitted);
       }
     }
   }
 
-  private void start() {
+  private void startIfAdmitted() {
+    if (!agent.admit(this)) {
+      return;
+    }
     Container present = Objects.requireNonNull(container);
     become(TaskState.STARTING, "starting");
     then(present.start(), this::started);
@@ -341,6 +365,9 @@ final class TaskRun {
   private void started(ContainerStatus started) {
     Container present = Objects.requireNonNull(container);
     status = status.withContainer(started.withPayloads(files.givenVersions()));
+    if (volumes != null) {
+      volumes.started();
+    }
     then(present.exit(), this::exited);
     if (!stopping && !status.isStopping() && !isOver()) {
       readiness.followPorts(present);
@@ -412,6 +439,9 @@ final class TaskRun {
     }
     boolean first = !stopping;
     stopping = true;
+    if (volumes != null) {
+      volumes.check();
+    }
     readiness.close();
     CompletionStage<Void> stopped = container.stop(cause.grace());
     if (first) {
@@ -581,6 +611,9 @@ final class TaskRun {
   /** Stops monitoring and reporting the task, without stopping its container. */
   void abandon() {
     abandoned = true;
+    if (volumes != null) {
+      volumes.check();
+    }
     over.complete(null);
     readiness.close();
   }

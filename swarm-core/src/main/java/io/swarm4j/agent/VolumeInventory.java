@@ -1,20 +1,30 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.LedgerRuntime;
+import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.agent.internal.VolumeManifest;
+import io.swarm4j.agent.internal.VolumeReport;
+import io.swarm4j.model.Payload;
+import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically lists the volumes on a node, and tracks whether the leader has received the latest
- * list. This class is confined to the agent's loop.
+ * Lists the volumes on a node periodically and on request, enters them in the ledger, and tracks
+ * whether the leader has received the latest list. This class is confined to the agent's loop.
  */
 final class VolumeInventory {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeInventory.class);
@@ -34,15 +44,22 @@ final class VolumeInventory {
 
   private final Runtime runtime;
   private final Loop loop;
+  private final VolumeLedger ledger;
   private @Nullable List<Volumes.Held> latest;
   private @Nullable List<Volumes.Held> sent;
   private @Nullable List<Volumes.Held> confirmed;
   private MonotonicTime listedAt;
   private boolean listing;
+  private @Nullable CompletableFuture<Boolean> nextListing;
+  private @Nullable Set<Volumes.Held> held;
+  private List<VolumeReport.Answer> answers = List.of();
+  private @Nullable VolumeReport sentReport;
+  private @Nullable VolumeReport confirmedReport;
 
   VolumeInventory(Runtime runtime, Loop loop) {
     this.runtime = runtime;
     this.loop = loop;
+    this.ledger = LedgerRuntime.ledgerOf(runtime);
     this.listedAt = MonotonicTime.now(loop);
   }
 
@@ -66,21 +83,71 @@ final class VolumeInventory {
             loop);
   }
 
-  private CompletableFuture<Boolean> list() {
-    listing = true;
-    listedAt = MonotonicTime.now(loop);
-    CompletableFuture<List<Volumes.Held>> volumes = runtime.heldVolumes().toCompletableFuture();
-    return volumes.isDone()
-        ? volumes.handle(this::listed)
-        : volumes.handleAsync(this::listed, loop).copy();
+  VolumeLedger ledger() {
+    return ledger;
   }
 
-  private boolean listed(@Nullable List<Volumes.Held> volumes, @Nullable Throwable failure) {
-    listing = false;
-    if (volumes == null) {
-      LOG.debug("The volumes of this node could not be listed.", failure);
-      return false;
+  /** Checks whether the latest successful listing has a volume. */
+  boolean holds(Volumes.Held volume) {
+    return held != null && held.contains(volume);
+  }
+
+  /**
+   * Takes over the leader's manifest.
+   *
+   * @param startsTasks whether the manifest comes with new tasks, whose starts cause a listing
+   *     anyway
+   */
+  void receive(VolumeManifest manifest, boolean startsTasks) {
+    ledger.receive(manifest);
+    if (!manifest.probes().isEmpty() || (!startsTasks && ledger.hasUnseen())) {
+      var unused = list();
     }
+  }
+
+  /**
+   * Lists the volumes, after the end of any listing that is in progress. The result completes on
+   * the loop, with whether the runtime has answered.
+   */
+  CompletableFuture<Boolean> list() {
+    if (listing) {
+      nextListing = nextListing == null ? new CompletableFuture<>() : nextListing;
+      return nextListing.copy();
+    }
+    listing = true;
+    listedAt = MonotonicTime.now(loop);
+    VolumeManifest asked = ledger.manifest();
+    Consumer<Set<Volumes.Held>> toLedger = ledger.beginListing();
+    BiFunction<@Nullable List<Volumes.Held>, @Nullable Throwable, Boolean> end =
+        (volumes, failure) -> {
+          if (volumes == null) {
+            LOG.debug("The volumes of this node could not be listed.", failure);
+          } else {
+            listed(volumes, asked == null ? List.of() : asked.probes());
+            toLedger.accept(Objects.requireNonNull(held));
+          }
+          listNext();
+          return volumes != null;
+        };
+    CompletableFuture<List<Volumes.Held>> volumes = runtime.heldVolumes().toCompletableFuture();
+    return volumes.isDone() ? volumes.handle(end) : volumes.handleAsync(end, loop).copy();
+  }
+
+  private void listNext() {
+    listing = false;
+    CompletableFuture<Boolean> queued = nextListing;
+    nextListing = null;
+    if (queued != null) {
+      var unused = list().thenAccept(queued::complete);
+    }
+  }
+
+  private void listed(List<Volumes.Held> volumes, List<VolumeManifest.Probe> probes) {
+    held = new HashSet<>(volumes);
+    answers =
+        probes.stream()
+            .map(probe -> new VolumeReport.Answer(probe, holds(probe.volume())))
+            .toList();
     latest =
         volumes.stream()
             .distinct()
@@ -89,7 +156,24 @@ final class VolumeInventory {
                     .thenComparing(Volumes.Held::toString))
             .limit(MAX_VOLUMES)
             .toList();
-    return true;
+  }
+
+  /** Returns the encoded {@link VolumeReport} for a registration, or null without a manifest. */
+  @Nullable Payload reportForRegistration() {
+    VolumeManifest manifest = ledger.manifest();
+    sentReport = new VolumeReport(null, List.of(), List.of());
+    confirmedReport = sentReport;
+    return manifest == null
+        ? null
+        : Encoded.of(VolumeReport.class, new VolumeReport(manifest, List.of(), List.of()));
+  }
+
+  /** Returns the encoded {@link VolumeReport} for a heartbeat, or null if the leader has it. */
+  @Nullable Payload reportForHeartbeat() {
+    VolumeReport report =
+        new VolumeReport(null, held == null ? List.of() : ledger.sightings(held), answers);
+    sentReport = report;
+    return report.equals(confirmedReport) ? null : Encoded.of(VolumeReport.class, report);
   }
 
   /**
@@ -124,5 +208,6 @@ final class VolumeInventory {
    */
   void confirm() {
     confirmed = sent;
+    confirmedReport = sentReport;
   }
 }

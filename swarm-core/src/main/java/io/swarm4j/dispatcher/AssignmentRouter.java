@@ -17,6 +17,8 @@ import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.volume.internal.PendingDeletions;
+import io.swarm4j.volume.internal.VolumeCopies;
+import io.swarm4j.volume.internal.VolumeFeed;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The order to stop a running task is delayed until the {@link EndpointGate} has withdrawn the
  * task's endpoint and its connections have drained. Stops therefore take longer, but clients are
- * not sent to a task that is shutting down. The router's only state is the set of delayed stops. It
- * is confined to the manager's loop.
+ * not sent to a task that is shutting down. The router owns the set of delayed stops, and the
+ * {@link VolumeFeed}. It is confined to the manager's loop.
  */
 final class AssignmentRouter {
   private final Store store;
@@ -42,6 +44,7 @@ final class AssignmentRouter {
   private final Leases leases;
   private final TaskConnections connections;
   private final Consumer<NodeId> removed;
+  private VolumeFeed volumes = new VolumeFeed();
   private final Set<TaskId> withdrawing = new LinkedHashSet<>();
 
   /** Creates a router that calls {@code removed} for each node whose removal is committed. */
@@ -72,11 +75,29 @@ final class AssignmentRouter {
         all.add(assignment(session, view, held ? task.withDesiredState(TaskState.RUNNING) : task));
       }
     }
+    if (VolumeCopies.areTracked(view)) {
+      session.setManifest(volumes.manifest(view, session.node));
+    }
     session.sendAll(all);
   }
 
   void committed(Commit commit) {
     Set<Session> touched = new LinkedHashSet<>();
+    VolumeFeed.Affected affected = volumes.follow(commit);
+    for (NodeId node : affected.nodes()) {
+      Session session = sessions.of(node);
+      if (session != null) {
+        session.setManifest(volumes.manifest(commit.after(), node));
+        touched.add(session);
+      }
+    }
+    for (Task task : affected.tasks()) {
+      Session session = sessions.of(task.nodeId());
+      if (session != null) {
+        session.update(assignment(session, commit.after(), task));
+        touched.add(session);
+      }
+    }
     for (Change change : commit.changes()) {
       if (change.latest() instanceof Task task && task.nodeId() != null) {
         taskChanged(task, change, commit, touched);
@@ -137,7 +158,9 @@ final class AssignmentRouter {
    */
   private Assignment assignment(Session session, View view, Task task) {
     return AssignmentSource.of(
-        view, view.specOf(task).isFenced() ? leases.asSeenBy(session, view, task) : task);
+        view,
+        view.specOf(task).isFenced() ? leases.asSeenBy(session, view, task) : task,
+        volumes.needs(view, task));
   }
 
   private void refresh(View view, String scope, PayloadVersion news, Set<Session> touched) {
@@ -242,5 +265,6 @@ final class AssignmentRouter {
    */
   void end() {
     withdrawing.clear();
+    volumes = new VolumeFeed();
   }
 }

@@ -8,6 +8,7 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.PayloadVersion;
 import io.swarm4j.model.Scope;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the {@link Assignment} of a task from the state: the task with its spec, networks, secrets
@@ -40,7 +42,7 @@ final class AssignmentSource {
 
   private AssignmentSource() {}
 
-  static Assignment of(View view, Task task) {
+  static Assignment of(View view, Task task, @Nullable Payload volumes) {
     ServiceSpec spec =
         SingleWriters.withUsedMounts(view, task, withParameters(view, task, view.specOf(task)));
     if (!task.isDesiredAlive()) {
@@ -54,7 +56,8 @@ final class AssignmentSource {
         files(view, task, spec.task().container()),
         task.isDesiredAlive() ? networks(view, task) : List.of(),
         scope == null ? null : scope.id(),
-        scope != null && ScopePolicies.checksImages(view, scope.name()));
+        scope != null && ScopePolicies.checksImages(view, scope.name()),
+        volumes);
   }
 
   private static List<Network> networks(View view, Task task) {

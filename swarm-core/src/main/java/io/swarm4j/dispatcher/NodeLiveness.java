@@ -2,6 +2,7 @@ package io.swarm4j.dispatcher;
 
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.internal.VolumeDeletion;
+import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.Cluster;
@@ -9,6 +10,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.internal.DockerTiming;
 import io.swarm4j.model.internal.NodeTiming;
@@ -20,10 +22,12 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.ReplicatedLog.Member;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
+import io.swarm4j.volume.internal.VolumeCopies;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -158,6 +162,11 @@ final class NodeLiveness {
     List<Volumes.Held> volumes = beat.volumes();
     if (volumes != null) {
       write(tx -> UnrecordedVolumes.report(tx, session.node, volumes));
+    }
+    Payload ledger = beat.ledger();
+    if (ledger != null) {
+      VolumeReport report = Encoded.read(VolumeReport.class, ledger);
+      write(tx -> VolumeCopies.report(tx, session.node, report));
     }
     if (beat.closing() && !session.closing) {
       session.closing = true;

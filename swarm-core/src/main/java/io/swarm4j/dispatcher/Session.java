@@ -1,10 +1,13 @@
 package io.swarm4j.dispatcher;
 
 import io.swarm4j.agent.internal.SoleProcess;
+import io.swarm4j.agent.internal.VolumeManifest;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's session with the leader, including the assignment changes that have not been sent yet.
@@ -31,6 +35,8 @@ final class Session {
   final Map<Long, StreamSwitch.Listener> streams = new ConcurrentHashMap<>();
 
   private long sequence;
+  private @Nullable VolumeManifest manifest;
+  private @Nullable Payload unsentManifest;
   MonotonicTime lastContact;
 
   /** Whether the node has announced that it is stopping its tasks in order to shut down. */
@@ -78,10 +84,16 @@ final class Session {
 
   /** Sends the buffered assignment updates and removals in one message, if there are any. */
   void flush() {
-    if (!updates.isEmpty() || !removals.isEmpty()) {
+    if (!updates.isEmpty() || !removals.isEmpty() || unsentManifest != null) {
       send(
           new ToNode.Assignments(
-              id, sequence++, false, List.copyOf(updates.values()), List.copyOf(removals)));
+              id,
+              sequence++,
+              false,
+              List.copyOf(updates.values()),
+              List.copyOf(removals),
+              unsentManifest));
+      unsentManifest = null;
       updates.clear();
       removals.clear();
     }
@@ -91,6 +103,17 @@ final class Session {
   void sendAll(List<Assignment> all) {
     updates.clear();
     removals.clear();
-    send(new ToNode.Assignments(id, sequence++, true, all, List.of()));
+    send(new ToNode.Assignments(id, sequence++, true, all, List.of(), unsentManifest));
+    unsentManifest = null;
+  }
+
+  /** Adds the records of the node's volumes to the next assignments, unless the node has them. */
+  void setManifest(VolumeManifest latest) {
+    if (manifest == null
+        || !manifest.entries().equals(latest.entries())
+        || !manifest.probes().equals(latest.probes())) {
+      manifest = latest;
+      unsentManifest = Encoded.of(VolumeManifest.class, latest);
+    }
   }
 }

@@ -119,6 +119,16 @@ public sealed interface Reason {
   record AwaitingStorage(TaskId holder) implements Reason {}
 
   /**
+   * The task waits on its node, because a local volume is missing there or may not hold the task's
+   * current data. The task's error message names the remedies.
+   *
+   * @param volume the name of the volume
+   * @since 0.10.0
+   */
+  @SinceLevel(10)
+  record AwaitingVolume(String volume) implements Reason {}
+
+  /**
    * The task's image is being pulled, or could not be obtained.
    *
    * @param image the image reference

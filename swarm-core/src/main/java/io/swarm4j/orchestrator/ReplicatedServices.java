@@ -11,6 +11,7 @@ import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.StopgapSlots;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * must leave their node.
  *
  * <p>Slots are numbered from 1, and persist when their tasks are replaced. A new slot takes the
- * lowest free number. On scale-down, slots with a broken task are removed first, then slots whose
- * task has not started, and then slots on the nodes with the most tasks of the service.
+ * lowest free number. On scale-down, {@linkplain StopgapSlots stopgaps} are removed first, then
+ * slots with a broken task, then slots whose task has not started, and then slots on the nodes with
+ * the most tasks of the service.
  *
  * <p>A large change may not fit into one transaction, so this class keeps a plan of the remaining
  * work for each service. It runs on the leader's loop as part of {@link ServiceOrchestrator}.
@@ -140,7 +143,7 @@ final class ReplicatedServices {
       }
     }
     if (used.size() > replicas) {
-      List<UsedSlot> surplus = surplus(used, replicas);
+      List<UsedSlot> surplus = surplus(used, replicas, StopgapSlots.of(tx, service.id()));
       surplus.forEach(slot -> plan.drops.add(new Drop(slot.occupant.slot(), "scaled down")));
       surplus.clear();
     }
@@ -148,6 +151,7 @@ final class ReplicatedServices {
         .filter(slot -> slot.broken)
         .forEach(slot -> plan.repairs.add(slot.occupant.slot()));
     plan.creations = missing(service, used, unused, replicas);
+    StopgapSlots.creating(tx, service, plan.creations);
     unused.forEach(slot -> plan.drops.add(new Drop(slot, "slot no longer in use")));
     return plan;
   }
@@ -201,7 +205,7 @@ final class ReplicatedServices {
   /**
    * Sorts {@code used} so that the slots to remove come last, and returns a view of those slots.
    */
-  private static List<UsedSlot> surplus(List<UsedSlot> used, int replicas) {
+  private static List<UsedSlot> surplus(List<UsedSlot> used, int replicas, Set<Integer> stopgaps) {
     used.sort(
         Comparator.comparingInt((UsedSlot slot) -> health(slot.occupant))
             .thenComparingInt(slot -> slot.number));
@@ -214,6 +218,7 @@ final class ReplicatedServices {
         Comparator.comparingInt((UsedSlot slot) -> health(slot.occupant))
             // The sort is stable, so ties keep the slot order.
             .thenComparingInt(slot -> slot.copy));
+    used.sort(Comparator.comparing(slot -> stopgaps.contains(slot.number)));
     return used.subList(replicas, used.size());
   }
 

@@ -13,6 +13,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -20,10 +21,12 @@ import io.swarm4j.volume.internal.JoinOrder;
 import io.swarm4j.volume.internal.LabelledVolumes;
 import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.SingleWriters;
+import io.swarm4j.volume.internal.StopgapSlots;
 import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeClaims;
+import io.swarm4j.volume.internal.VolumeCopies;
 import io.swarm4j.volume.internal.VolumeHomes;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -54,7 +57,7 @@ final class VolumeKeeper implements Reconciler {
    */
   private final Set<ServiceId> services = new HashSet<>();
 
-  /** The unscheduled tasks of the services that mount node-local volumes. */
+  /** The tasks with node-local volumes that are unscheduled, or wait on a node for a volume. */
   private final Set<TaskId> waiting = new LinkedHashSet<>();
 
   /**
@@ -74,6 +77,8 @@ final class VolumeKeeper implements Reconciler {
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
     UnrecordedVolumes.adoptAll(tx);
+    VolumeCopies.tidy(tx);
+    VolumeCopies.followPolicies(tx, tx.volumes());
     for (Service service : tx.services()) {
       if (VolumeHomes.hasLocalDataInAnySpec(service)) {
         services.add(service.id());
@@ -98,13 +103,25 @@ final class VolumeKeeper implements Reconciler {
       } else if (change.latest() instanceof Service service) {
         if (change.after() == null) {
           services.remove(service.id());
+          StopgapSlots.forget(tx, service.id());
         } else if (VolumeHomes.hasLocalDataInAnySpec(service)) {
           services.add(service.id());
           homesChanged = true;
+          if (!(change.before() instanceof Service before)
+              || before.specVersion() != service.specVersion()) {
+            VolumeCopies.followPolicies(
+                tx,
+                tx.in(service.scope()).volumes().stream()
+                    .filter(
+                        volume ->
+                            volume.claims().stream()
+                                .anyMatch(
+                                    claim -> claim.service().equalsIgnoreCase(service.name())))
+                    .toList());
+          }
         }
       } else if (change.before() instanceof Cluster before) {
-        homesChanged |=
-            !Objects.equals(before.spec().scopePolicy(), tx.cluster().spec().scopePolicy());
+
         if (before.featureLevel() < VolumeCatalog.LEVEL && VolumeCatalog.isStored(tx)) {
           VolumeClaims.adopt(tx);
         }
@@ -113,6 +130,17 @@ final class VolumeKeeper implements Reconciler {
             tx.slotsOf(service.id())
                 .forEach(slot -> VolumeClaims.adoptLabelled(tx, service.id(), slot));
           }
+          homesChanged = true;
+        }
+        if (VolumeCopies.beginsToTrack(change)) {
+          for (Service service : SingleWriters.services(tx)) {
+            tx.slotsOf(service.id())
+                .forEach(slot -> VolumeClaims.follow(tx, service.id(), slot, null));
+          }
+        }
+        if (VolumeCopies.beginsToTrack(change)
+            || !Objects.equals(before.spec().scopePolicy(), tx.cluster().spec().scopePolicy())) {
+          VolumeCopies.followPolicies(tx, tx.volumes());
           homesChanged = true;
         }
       } else if (change.after() == null && change.before() instanceof Node node) {
@@ -124,8 +152,16 @@ final class VolumeKeeper implements Reconciler {
           VolumeClaims.nodeRenamed(tx, node);
         }
         adoptFromIfDown(tx, node);
-      } else {
-        homesChanged |= change.latest() instanceof Volume || change.latest() instanceof Scope;
+      } else if (change.latest() instanceof Volume volume) {
+        VolumeCopies.forgetIfReleased(tx, volume.id());
+        homesChanged = true;
+      } else if (change.latest() instanceof Scope scope) {
+        if (change.after() == null) {
+          LabelledVolumes.scopeRemoved(tx, scope.name());
+        } else {
+          VolumeCopies.followPolicies(tx, tx.in(scope.name()).volumes());
+        }
+        homesChanged = true;
       }
     }
     if (homesChanged) {
@@ -178,7 +214,7 @@ final class VolumeKeeper implements Reconciler {
 
   private static boolean isWaiting(Task task) {
     return task.isDesiredAlive()
-        && task.state().isBefore(TaskState.ASSIGNED)
+        && (task.state().isBefore(TaskState.ASSIGNED) || TaskWaits.isWaitingForVolume(task))
         && task.slot() instanceof SlotKey.Numbered;
   }
 

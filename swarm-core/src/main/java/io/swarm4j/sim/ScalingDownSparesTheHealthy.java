@@ -11,6 +11,7 @@ import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
+import io.swarm4j.volume.internal.StopgapSlots;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -36,7 +37,9 @@ final class ScalingDownSparesTheHealthy implements Invariant {
           && before.isDesiredAlive()
           && before.status().isReady()
           && after.desiredState() == TaskState.REMOVE
-          && !isOfHeldRelease(commit, after)) {
+          && !isOfHeldRelease(commit, after)
+          && !(after.slot() instanceof SlotKey.Numbered slot
+              && StopgapSlots.of(commit.before(), after.serviceId()).contains(slot.number()))) {
         ended.putIfAbsent(after.serviceId(), after);
       }
     }

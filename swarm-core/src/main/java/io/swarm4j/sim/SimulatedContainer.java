@@ -13,6 +13,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Mount;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * only on the runtime's loop. A large simulation has very many tasks, so futures are created lazily
  * or shared, at the cost of many nullable fields.
  */
-class SimulatedContainer implements Container, TaskLease.Guarded {
+class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
   private static final int KILLED = 137;
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -469,5 +470,10 @@ class SimulatedContainer implements Container, TaskLease.Guarded {
     countCpu();
     return CompletableFuture.completedFuture(
         isRunning() ? new Usage(cpuNanos, memoryBytes, 1) : new Usage(cpuNanos, 0, 0));
+  }
+
+  @Override
+  public CompletionStage<Boolean> isLocal(String volume) {
+    return CompletableFuture.completedFuture(runtime.hasDisk());
   }
 }

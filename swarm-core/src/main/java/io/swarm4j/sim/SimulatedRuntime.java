@@ -326,6 +326,10 @@ public final class SimulatedRuntime implements Runtime {
     disk = newDisk;
   }
 
+  boolean hasDisk() {
+    return disk != null;
+  }
+
   void provideVolumes(TaskContext task) {
     if (disk != null) {
       disk.provide(task);

@@ -1,6 +1,5 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.model.Mount;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
@@ -14,6 +13,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.volume.internal.SharedStorage;
 import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeCopies;
 import io.swarm4j.volume.internal.VolumeHomes;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * be placed on the node where earlier tasks of its slot left the data, however long ago that was.
  *
  * <p>This invariant keeps its own record of where tasks ran. It reads the swarm's volume objects
- * only to learn when a user has made the swarm forget a volume's location.
+ * only to learn when a user has made the swarm forget a volume's location, or has accepted another
+ * copy. Read-only mounts are left out, because they follow the volume's writer.
  */
 final class SlotsReturnToTheirData implements Invariant {
   /**
@@ -59,11 +60,12 @@ final class SlotsReturnToTheirData implements Invariant {
       return;
     }
     for (Change change : commit.changes()) {
-      if (change.before() instanceof Volume released && change.after() == null) {
-        for (Volume.Claim claim : released.claims()) {
+      if (change.latest() instanceof Volume decided
+          && (change.after() == null || isAccepted(commit, decided))) {
+        for (Volume.Claim claim : decided.claims()) {
           places
               .keySet()
-              .removeIf(data -> data.scope().equals(released.scope()) && isOf(data, claim));
+              .removeIf(data -> data.scope().equals(decided.scope()) && isOf(data, claim));
         }
       }
     }
@@ -76,6 +78,11 @@ final class SlotsReturnToTheirData implements Invariant {
         }
       }
     }
+  }
+
+  private static boolean isAccepted(Commit commit, Volume volume) {
+    return VolumeCopies.of(commit.after(), volume).accepted()
+        != VolumeCopies.of(commit.before(), volume).accepted();
   }
 
   private static boolean isOf(Data data, Volume.Claim claim) {
@@ -142,7 +149,7 @@ final class SlotsReturnToTheirData implements Invariant {
       return List.of();
     }
     return state.specOf(task).task().container().mounts().stream()
-        .filter(Mount::isLocalData)
+        .filter(mount -> mount.isLocalData() && !mount.readOnly())
         .filter(
             mount ->
                 SharedStorage.isDeclared(state.specOf(task), mount)

@@ -11,6 +11,7 @@ import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.VolumeHomes;
+import io.swarm4j.volume.internal.VolumeNeighbors;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a task pending while the node with its volume data, its home, is {@linkplain
  * VolumeHomes#isExpectedBack expected back}. The task is not bound to its home, so it can still go
- * to another node if the home does not return.
+ * to another node if the home does not return. A task without a home waits here while {@linkplain
+ * VolumeNeighbors#awaitsStack its stack is being deployed}.
  *
  * <p>The wait is recorded in the task's status, which takes the task out of the scheduler's model
  * and lets a new leader find it. This class is confined to the leader's loop.
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class HomeGate {
   private final Eligibility eligibility;
   private final Set<TaskId> waiting = new LinkedHashSet<>();
+  private boolean awaitsStack;
 
   HomeGate(PlacementOptions options, State state) {
     this.eligibility = new Eligibility(options.filters());
@@ -40,6 +43,12 @@ final class HomeGate {
 
   /** Checks whether a task may be placed now. If not, records the reason in the task's status. */
   boolean admits(Task task, Transaction tx) {
+    if (VolumeNeighbors.awaitsStack(tx, task)) {
+      explain(
+          task, "waiting for the other services of the stack, to keep their volumes together", tx);
+      waiting.add(task.id());
+      return false;
+    }
     Node home = home(task, tx);
     if (home == null || !VolumeHomes.isExpectedBack(home)) {
       return true;
@@ -51,6 +60,7 @@ final class HomeGate {
 
   /** Returns the tasks whose wait is over to the scheduler. Returns false if work remains. */
   boolean release(Transaction tx) {
+    awaitsStack = false;
     for (Iterator<TaskId> i = waiting.iterator(); i.hasNext(); ) {
       if (tx.isFull()) {
         return false;
@@ -63,12 +73,22 @@ final class HomeGate {
       Node home = home(task, tx);
       if (home != null && (VolumeHomes.isExpectedBack(home) || isCatchingUp(home, tx))) {
         explain(task, home, tx);
+      } else if (VolumeNeighbors.awaitsStack(tx, task)) {
+        awaitsStack = true;
       } else {
         tx.put(task.withStatus(task.status().because(Reason.InProgress.of(task.state()), "")));
         i.remove();
       }
     }
     return true;
+  }
+
+  /**
+   * Checks whether {@link #release} has left a task whose wait ends without any change of the
+   * state.
+   */
+  boolean needsPolling() {
+    return awaitsStack;
   }
 
   private @Nullable Node home(Task task, State state) {
@@ -90,7 +110,10 @@ final class HomeGate {
   }
 
   private static void explain(Task task, Node home, Transaction tx) {
-    String text = VolumeHomes.text(tx, task, home.hostname()) + ", which " + activity(home);
+    explain(task, VolumeHomes.text(tx, task, home.hostname()) + ", which " + activity(home), tx);
+  }
+
+  private static void explain(Task task, String text, Transaction tx) {
     if (!TaskWaits.isWaitingForHome(task) || !text.equals(task.status().err())) {
       Reason reason =
           new Reason.NoSuitableNode(List.of(new Reason.FilterVerdict(TaskWaits.HOME, 1, text)));

@@ -14,8 +14,11 @@ import io.swarm4j.orchestrator.Preemption;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.time.Timer;
 import io.swarm4j.volume.internal.VolumeClaims;
 import io.swarm4j.volume.internal.VolumeHomes;
+import io.swarm4j.volume.internal.VolumeNeighbors;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -38,12 +41,15 @@ final class SchedulingTurns {
    */
   private static final int READ_AHEAD = 16;
 
+  private static final Duration POLL = Duration.ofMillis(500);
+
   private final Control control;
   private final Backlog backlog = new Backlog();
   private final PreemptionReservation reservations;
   private final ClusterModel model;
   private final QuotaGate quotas;
   private final HomeGate homes;
+  private Timer poll = Timer.NONE;
 
   SchedulingTurns(PlacementOptions options, Control control, State state) {
     this.control = control;
@@ -92,6 +98,10 @@ final class SchedulingTurns {
     }
     if (!homes.release(tx) || !quotas.release(tx) || !backlog.isEmpty()) {
       control.again();
+    }
+    if (homes.needsPolling()) {
+      poll.cancel();
+      poll = control.after(POLL, later -> control.again());
     }
   }
 
@@ -223,19 +233,21 @@ final class SchedulingTurns {
   }
 
   /**
-   * Reserves a task's resources on the node that stores the task's volume data. Returns the index
-   * of that node in the {@link NodeTable}. Returns -1 if there is no such node, or if a scheduler
-   * filter rejects it.
+   * Reserves a task's resources on the node that stores the task's volume data, or else on a node
+   * that suits its {@link VolumeNeighbors}. Returns the index of that node in the {@link
+   * NodeTable}. Returns -1 if there is no such node, or if a scheduler filter rejects it.
    */
   private int takeHome(TaskGroup group, Task task, Transaction tx) {
     NodeId home = VolumeHomes.preferred(tx, task);
-    int slot = home == null ? -1 : model.nodes.slotOf(home);
     model.rulesFor(group);
-    if (slot < 0 || model.checks.firstRefusal(group, slot) != Checks.PASS) {
-      return -1;
+    for (NodeId node : home == null ? VolumeNeighbors.nodesFor(tx, task) : List.of(home)) {
+      int slot = model.nodes.slotOf(node);
+      if (slot >= 0 && model.checks.firstRefusal(group, slot) == Checks.PASS) {
+        model.take(group, slot);
+        return slot;
+      }
     }
-    model.take(group, slot);
-    return slot;
+    return -1;
   }
 
   private NodeSelector fill(WaitingTasks waiting, Instant now) {

@@ -256,13 +256,7 @@ final class DatabaseOperations implements AutoCloseable {
       cluster.note(volume.name() + " is copied from " + from + " to " + to);
       disk(to).put(volume, new TreeSet<>(disk(from).get(volume)));
       needsDecision = true; // The database's other volume stays behind.
-      scope.volumes().release(volume.name() + "@" + from);
-      WORKERS.forEach(
-          node ->
-              sim.swarm()
-                  .nodes()
-                  .availability(
-                      node, node.equals(to) ? Node.Availability.ACTIVE : Node.Availability.PAUSE));
+      scope.volumes().accept(volume.name() + "@" + from, to);
       rows.moved(volume.name(), from, to);
     }
   }

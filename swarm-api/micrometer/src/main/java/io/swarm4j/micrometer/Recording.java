@@ -39,6 +39,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
   private final Meters meters;
   private final TaskCounts counts = new TaskCounts();
   private final TaskMeters tasks;
+  private final VolumeMeters volumes;
   private final StateMeters state;
   private final UsageMeters usage;
 
@@ -58,6 +59,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     this.swarm = swarm;
     this.meters = new Meters(registry);
     this.tasks = new TaskMeters(meters, counts);
+    this.volumes = new VolumeMeters(meters);
     this.state = new StateMeters(meters);
     this.usage = new UsageMeters(meters, swarm);
     this.process = new ProcessMeters(meters, swarm);
@@ -76,6 +78,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     view.services().forEach(service -> change(null, service));
     followScopes(view);
     tasks.reset();
+    volumes.reset(view);
     counts.set(view);
     state.set(view);
     watch = swarm.watchInBatches(view.revision(), DELAY, this);
@@ -94,6 +97,9 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
       }
     }
     for (Change change : changes) {
+      if (change.latest() instanceof Task task) {
+        volumes.changed(task.id(), (Task) change.after());
+      }
       if (change.after() instanceof Task task) {
         if (!task.state().isBefore(TaskState.RUNNING) && change.before() instanceof Task before) {
           tasks.changed(before, task, commit.after());

@@ -24,6 +24,7 @@ import io.swarm4j.agent.internal.MountedShares;
 import io.swarm4j.agent.internal.Relays;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
@@ -74,7 +75,7 @@ import org.slf4j.LoggerFactory;
  * a real container, the task shares the host's file system and network stack, so {@link
  * TaskLauncher} rewrites the paths and addresses in its command.
  */
-final class ProcessContainer extends SteppedContainer implements TaskLease.Guarded {
+final class ProcessContainer extends SteppedContainer implements TaskLease.Guarded, VolumeUser {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessContainer.class);
   private static final long LAST_OUTPUT_SECONDS = 2;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);

@@ -73,6 +73,7 @@ public final class Main implements Runnable {
     commands.put("promote", ReleaseCommand::promote);
     commands.put("abort", ReleaseCommand::abort);
     commands.put("scope", () -> new CommandLine(new ScopeCommand()));
+    commands.put("volume", () -> new CommandLine(new VolumeCommand()));
     commands.put("quota", () -> new CommandLine(new QuotaCommand()));
     commands.put("certificate", () -> new CommandLine(new CertificateCommand()));
     commands.put("backup", () -> new CommandLine(new BackupCommand()));

@@ -2,6 +2,7 @@ package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SinceLevel;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param checksImage whether the node must check the task's access to its image. If true, the task
  *     may run a private image that the node has pulled only if the task's own scope has also pulled
  *     that image
+ * @param volumes the encoded conditions on local volumes that the node checks before the task
+ *     starts, or null if there are none
  */
 public record Assignment(
     Task task,
@@ -31,10 +34,23 @@ public record Assignment(
     List<TaskFile> files,
     List<Network> networks,
     @SinceLevel(3) @Nullable ScopeId scope,
-    @SinceLevel(5) boolean checksImage) {
+    @SinceLevel(5) boolean checksImage,
+    @SinceLevel(10) @Nullable Payload volumes) {
   public Assignment {
     files = List.copyOf(files);
     networks = networks == null ? List.of() : List.copyOf(networks);
+  }
+
+  /** Creates an assignment without conditions on local volumes. */
+  public Assignment(
+      Task task,
+      ServiceSpec service,
+      String name,
+      List<TaskFile> files,
+      List<Network> networks,
+      @Nullable ScopeId scope,
+      boolean checksImage) {
+    this(task, service, name, files, networks, scope, checksImage, null);
   }
 
   /** Creates an assignment whose task may run any image that its node has. */

@@ -5,6 +5,7 @@ import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FormerTexts;
@@ -37,6 +38,7 @@ public sealed interface ToManager {
    *     sent because an earlier leader may not have stored them
    * @param clock the node's wall-clock time, or null from nodes of older versions
    * @param volumes the named local volumes on the node, or null if the node does not know them
+   * @param ledger the encoded records of volumes that a leader has last sent to the node, or null
    */
   record Register(
       NodeId node,
@@ -45,10 +47,23 @@ public sealed interface ToManager {
       @Nullable Inventory inventory,
       List<Sample> remembered,
       @Nullable Instant clock,
-      @Nullable List<Volumes.Held> volumes)
+      @Nullable List<Volumes.Held> volumes,
+      @Nullable Payload ledger)
       implements ToManager {
     public Register {
       remembered = remembered == null ? List.of() : List.copyOf(remembered);
+    }
+
+    /** Creates the registration of a node that has no records of its volumes. */
+    public Register(
+        NodeId node,
+        NodeDescription description,
+        String address,
+        @Nullable Inventory inventory,
+        List<Sample> remembered,
+        @Nullable Instant clock,
+        @Nullable List<Volumes.Held> volumes) {
+      this(node, description, address, inventory, remembered, clock, volumes, null);
     }
 
     /** Creates the registration of a node that does not report its volumes. */
@@ -146,6 +161,7 @@ public sealed interface ToManager {
    *     last report
    * @param images the pulled images for which the node asks whether the swarm still needs them. The
    *     list is usually empty
+   * @param ledger the encoded state of the recorded volumes, or null if it has not changed
    */
   record Heartbeat(
       long session,
@@ -154,11 +170,24 @@ public sealed interface ToManager {
       @Nullable Instant clock,
       List<String> deleted,
       @Nullable List<Volumes.Held> volumes,
-      List<ImageUse> images)
+      List<ImageUse> images,
+      @Nullable Payload ledger)
       implements ToManager {
     public Heartbeat {
       deleted = deleted == null ? List.of() : List.copyOf(deleted);
       images = images == null ? List.of() : List.copyOf(images);
+    }
+
+    /** Creates a heartbeat without the state of the recorded volumes. */
+    public Heartbeat(
+        long session,
+        @Nullable Instant sent,
+        boolean closing,
+        @Nullable Instant clock,
+        List<String> deleted,
+        @Nullable List<Volumes.Held> volumes,
+        List<ImageUse> images) {
+      this(session, sent, closing, clock, deleted, volumes, images, null);
     }
 
     /** Creates a heartbeat that reports neither the node's volumes nor its pulled images. */

@@ -1,6 +1,8 @@
 package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.ImageUse;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.FormerTexts;
 import java.time.Duration;
@@ -219,14 +221,26 @@ public sealed interface ToNode {
    *     other tasks
    * @param updates the tasks that are new or whose assignment has changed
    * @param removals the tasks that the node must remove together with their resources
+   * @param manifest the encoded records of the node's volumes, or null if they have not changed
    */
   record Assignments(
       long session,
       long sequence,
       boolean complete,
       List<Assignment> updates,
-      List<TaskId> removals)
-      implements ToNode {}
+      List<TaskId> removals,
+      @SinceLevel(10) @Nullable Payload manifest)
+      implements ToNode {
+    /** Creates the message without records of volumes. */
+    public Assignments(
+        long session,
+        long sequence,
+        boolean complete,
+        List<Assignment> updates,
+        List<TaskId> removals) {
+      this(session, sequence, complete, updates, removals, null);
+    }
+  }
 
   /**
    * Carries the manager's message within a stream to one of the node's tasks.

@@ -3,6 +3,7 @@ package io.swarm4j.assembly.internal;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.LedgerRuntime;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
@@ -40,7 +41,14 @@ public record AgentAssembly(
       Loop loop, Loop watchdog, Chance chance, Managers managers, NameResolver names) {
     Agent agent =
         new Agent(
-            id, address, new DescribedRuntime(description, runtime), loop, chance, managers, names);
+            id,
+            address,
+            new LedgerRuntime(
+                new DescribedRuntime(description, runtime), LedgerRuntime.ledgerOf(runtime)),
+            loop,
+            chance,
+            managers,
+            names);
     agent.watchLeaseOn(watchdog);
     return agent;
   }

@@ -35,4 +35,9 @@ public final class TaskWaits {
         && why.verdicts().size() == 1
         && why.verdicts().get(0).filter().equals(HOME);
   }
+
+  /** Returns whether the task waits on its node until a local volume holds its data. */
+  public static boolean isWaitingForVolume(Task task) {
+    return task.status().reason() instanceof Reason.AwaitingVolume;
+  }
 }

@@ -77,7 +77,7 @@ public final class Epochs {
    * Returns a copy of a restored or recovered state with a much higher revision. The swarm may have
    * made later commits that are now lost, and the jump keeps their revision numbers from being used
    * again. The copy has the same objects and change history, and its cluster is marked as
-   * {@linkplain FormerLeases#recovered recovered}.
+   * {@linkplain FormerLeases#recovered recovered}. The jump is recorded in {@link LostRevisions}.
    *
    * <p>Pending deletions of single volumes are left out. The node may have carried out such a
    * deletion since, and a new volume may have the same name. The deletion of a removed scope's
@@ -101,9 +101,12 @@ public final class Epochs {
             "The pending deletion of volume {} on node {} is cancelled, because a newer volume may have that name. If you do not need the data, remove the volume on that node.",
             record.name().replaceFirst("^/", ""),
             record.kind().substring(DELETION_KIND.length()));
-      } else {
+      } else if (!object.id().equals(LostRevisions.ID)) {
         objects.add(object);
       }
+    }
+    if (!state.nodes().isEmpty() && state.cluster().featureLevel() >= LostRevisions.LEVEL) {
+      objects.add(LostRevisions.after(state, revision, now));
     }
     List<byte[]> history = new ArrayList<>();
     StoredHistory.parts(state).forEach(history::add);

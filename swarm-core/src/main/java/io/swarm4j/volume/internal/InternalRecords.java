@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The internal records of one kind, whose values are texts. They are stored in the default scope,
- * and are found from the view of any scope.
+ * The internal records of one kind, whose values are texts or encoded records. They are stored in
+ * the default scope, and are found from the view of any scope.
  */
 record InternalRecords(String kind) {
   List<StoredRecord> all(State state) {
@@ -21,7 +21,7 @@ record InternalRecords(String kind) {
   }
 
   @Nullable String get(State state, Object name) {
-    StoredRecord record = Confinement.whole(state).record(id(name));
+    StoredRecord record = find(state, name);
     return record == null ? null : text(record);
   }
 
@@ -31,16 +31,23 @@ record InternalRecords(String kind) {
 
   /** Stores a value, unless the record already has it. */
   void put(Transaction tx, Object name, String value) {
-    StoredRecord present = tx.record(id(name));
-    if (present == null || !text(present).equals(value)) {
-      StoredRecord record =
-          StoredRecord.of(Scope.DEFAULT, kind, name.toString(), Payload.of(value));
-      tx.put(present == null ? record : record.withMeta(present.meta()));
+    put(tx, name, Payload.of(value));
+  }
+
+  void put(Transaction tx, Object name, Payload value) {
+    StoredRecord present = find(tx, name);
+    if (present == null || !present.value().equals(value)) {
+      StoredRecord record = StoredRecord.of(Scope.DEFAULT, kind, name.toString(), value);
+      Confinement.whole(tx).put(present == null ? record : record.withMeta(present.meta()));
     }
   }
 
+  @Nullable StoredRecord find(State state, Object name) {
+    return Confinement.whole(state).record(id(name));
+  }
+
   void delete(Transaction tx, Object name) {
-    tx.delete(id(name));
+    Confinement.whole(tx).delete(id(name));
   }
 
   private RecordId id(Object name) {

@@ -1,6 +1,7 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
@@ -28,7 +29,32 @@ public final class LabelledVolumes {
   private static final InternalRecords SHARED =
       new InternalRecords(StoredRecord.RESERVED + "shared-volumes");
 
+  /** The volumes that a node has last found to be shared. These records outlive the services. */
+  private static final InternalRecords SHARED_NAMES =
+      new InternalRecords(StoredRecord.RESERVED + "shared-volume-name");
+
   private LabelledVolumes() {}
+
+  /**
+   * Checks whether a node has found a labelled volume to be shared, possibly for an earlier
+   * service.
+   */
+  static boolean wasShared(State state, VolumeName name) {
+    return name.isLabelled() && SHARED_NAMES.find(state, key(state, name)) != null;
+  }
+
+  private static String key(State state, VolumeName name) {
+    Service service = state.service(name.service());
+    return (service == null ? "" : service.scope()) + "/" + name.source();
+  }
+
+  /** Forgets which volumes of a removed scope were shared. */
+  public static void scopeRemoved(Transaction tx, String scope) {
+    SHARED_NAMES.all(tx).stream()
+        .filter(record -> record.name().startsWith(scope + "/"))
+        .toList()
+        .forEach(record -> tx.delete(record.id()));
+  }
 
   /** Checks whether neither the spec nor a node has shown that a labelled volume is shared. */
   static boolean mayBeLocal(State state, VolumeName name) {
@@ -69,8 +95,12 @@ public final class LabelledVolumes {
     Set<String> shared = shared(tx, name.service());
     if (name.mounts().anyMatch(mount -> local.contains(FenceLabels.normalized(mount.target())))) {
       shared.remove(name.source());
+      SHARED_NAMES.delete(tx, key(tx, name));
     } else {
       shared.add(name.source());
+      if (VolumeCopies.areTracked(tx)) {
+        SHARED_NAMES.put(tx, key(tx, name), name.source());
+      }
     }
     if (shared.isEmpty()) {
       forget(tx, name.service());

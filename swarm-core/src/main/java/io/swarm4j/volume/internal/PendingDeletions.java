@@ -82,10 +82,13 @@ public final class PendingDeletions {
         || !VolumeHomes.hasLocalData(state.specOf(task))) {
       return false;
     }
-    ScopeId scope = idOf(state, task.scope());
     return VolumeCatalog.names(state, task).stream()
-        .map(volume -> RecordId.of(Scope.DEFAULT, KIND + task.nodeId(), name(scope, volume)))
-        .anyMatch(id -> state.record(id) != null);
+        .anyMatch(volume -> isPending(state, task.nodeId(), task.scope(), volume));
+  }
+
+  static boolean isPending(State state, @Nullable NodeId node, String scope, String volume) {
+    return state.record(RecordId.of(Scope.DEFAULT, KIND + node, name(idOf(state, scope), volume)))
+        != null;
   }
 
   private static @Nullable ScopeId idOf(State state, String name) {

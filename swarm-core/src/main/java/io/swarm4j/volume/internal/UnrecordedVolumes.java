@@ -254,7 +254,7 @@ public final class UnrecordedVolumes {
     return service != null && VolumeHomes.isRequired(state, service.id(), service.spec());
   }
 
-  private static String qualifiedName(Volume volume) {
+  static String qualifiedName(Volume volume) {
     return (volume.scope().isEmpty() ? "" : volume.scope() + "/") + volume.name();
   }
 
@@ -262,17 +262,17 @@ public final class UnrecordedVolumes {
     return state.volume(VolumeId.of(scope, name, node)) != null;
   }
 
-  private static Held key(State state, Volume volume) {
+  static Held key(State state, Volume volume) {
     return new Held(scopeId(state, volume.scope()), volume.name());
   }
 
-  private static @Nullable ScopeId scopeId(State state, String name) {
+  static @Nullable ScopeId scopeId(State state, String name) {
     Scope scope = name.isEmpty() ? null : state.scopeNamed(name);
     return scope == null ? null : scope.id();
   }
 
   /** Returns the name of the volume's scope, or null if that scope no longer exists. */
-  private static @Nullable String scopeName(State state, Held volume) {
+  static @Nullable String scopeName(State state, Held volume) {
     ScopeId id = volume.scope();
     if (id == null) {
       return Scope.DEFAULT;

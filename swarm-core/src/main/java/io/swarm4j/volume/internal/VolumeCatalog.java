@@ -5,6 +5,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
@@ -91,7 +92,7 @@ public final class VolumeCatalog {
 
   /**
    * Returns the tasks that currently use a volume. Tasks that the swarm has already shut down on a
-   * node that is down are excluded.
+   * node that is down are excluded, and so are tasks that wait for a volume.
    */
   public static List<Task> users(State state, Volume volume) {
     Node home = state.node(volume.home());
@@ -103,6 +104,7 @@ public final class VolumeCatalog {
         .filter(task -> task.scope().equals(volume.scope()))
         .filter(task -> task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED))
         .filter(task -> task.isDesiredAlive() || !down)
+        .filter(task -> !TaskWaits.isWaitingForVolume(task))
         .filter(task -> names(state, task).contains(volume.name()))
         .toList();
   }

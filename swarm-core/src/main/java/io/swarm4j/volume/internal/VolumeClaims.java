@@ -1,5 +1,6 @@
 package io.swarm4j.volume.internal;
 
+import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
@@ -17,6 +18,7 @@ import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,8 +73,7 @@ public final class VolumeClaims {
   }
 
   /**
-   * Finds another service's volume for a replica that has no volume of its own yet. Returns null if
-   * there is no such volume.
+   * Finds the volumes of other services for a replica that has no volume of its own yet.
    *
    * <p>Services that mount the same volume name share volumes by slot number. For example, {@code
    * web.2} and {@code backup.2} use the same volume. Slot 0 of a job shares with slot 1 of a
@@ -81,9 +82,9 @@ public final class VolumeClaims {
    * @param required whether a job must run on the node that has its data. If so, every slot of the
    *     job shares with slot 1 of a service
    */
-  static @Nullable Volume shared(State state, VolumeName name, boolean required) {
+  static List<Volume> shared(State state, VolumeName name, boolean required) {
     if (!(name.slot() instanceof SlotKey.Numbered slot)) {
-      return null;
+      return List.of();
     }
     boolean job = name.spec().mode().isJob();
     boolean first = job ? required || slot.number() == 0 : slot.number() == 1;
@@ -93,8 +94,8 @@ public final class VolumeClaims {
                 inScope(state, name).volumesClaimed(name.source(), key).stream()
                     .filter(volume -> isClaimedByOther(volume, key, name.spec())))
         .filter(volume -> VolumeHomes.counts(state, volume, required))
-        .findFirst()
-        .orElse(null);
+        .distinct()
+        .toList();
   }
 
   /**
@@ -109,8 +110,14 @@ public final class VolumeClaims {
    *     first slot follows a volume that all its slots mount
    */
   static @Nullable Volume ofOtherSlot(State state, VolumeName name, boolean required) {
+    List<Volume> found = ofOtherSlots(state, name, required);
+    return found.size() == 1 && isOfOthers(found.get(0), name) ? found.get(0) : null;
+  }
+
+  /** Returns all volumes among which {@link #ofOtherSlot} chooses. */
+  static List<Volume> ofOtherSlots(State state, VolumeName name, boolean required) {
     if (!(name.slot() instanceof SlotKey.Numbered slot)) {
-      return null;
+      return List.of();
     }
     State scope = inScope(state, name);
     ServiceSpec spec = name.spec();
@@ -126,18 +133,20 @@ public final class VolumeClaims {
         : spec.mode().equals(ServiceSpec.DEFAULT_MODE)) {
       candidates = scope.volumes().stream().filter(volume -> volume.name().equals(source));
     } else {
-      return null;
+      return List.of();
     }
-    List<Volume> found = candidates.distinct().limit(2).toList();
-    if (found.size() != 1) {
-      return null;
-    }
-    Volume volume = found.get(0);
-    long foreign =
-        volume.claims().stream()
-            .filter(claim -> !claim.service().equalsIgnoreCase(spec.name()))
-            .count();
-    return foreign > 0 && (job || foreign == volume.claims().size()) ? volume : null;
+    return candidates.distinct().toList();
+  }
+
+  /**
+   * Checks whether another service claims a volume, and no other replica of the given slot does.
+   */
+  static boolean isOfOthers(Volume volume, VolumeName name) {
+    Predicate<Claim> foreign = claim -> !claim.service().equalsIgnoreCase(name.spec().name());
+    return volume.claims().stream().anyMatch(foreign)
+        && (name.spec().mode().isJob()
+            || volume.claims().stream()
+                .allMatch(foreign.or(claim -> claim.slot().equals(name.slot()))));
   }
 
   private static boolean isClaimedByOther(Volume volume, SlotKey slot, ServiceSpec spec) {
@@ -151,7 +160,8 @@ public final class VolumeClaims {
    * location yet. Tasks that share these volumes and are scheduled later then go to the same node.
    */
   public static void assigned(Transaction tx, Task task) {
-    if (VolumeCatalog.isStored(tx)) {
+    // A task that will wait for one volume must not tie its other volumes to this node.
+    if (VolumeCatalog.isStored(tx) && !StartConditions.awaitsDecision(tx, task)) {
       record(tx, task, Occasion.ASSIGNED);
     }
   }
@@ -259,22 +269,25 @@ public final class VolumeClaims {
    * machine after it has rejoined under a new node id.
    */
   static void moveHome(Transaction tx, Volume volume, Node node) {
-    VolumeId id = VolumeId.of(volume.scope(), volume.name(), node.id());
-    Volume here = tx.volume(id);
-    if (here == null) {
-      here =
-          new Volume(
-              id,
-              Meta.NEW.in(volume.scope()),
-              volume.name(),
-              node.id(),
-              node.hostname(),
-              List.of());
-    }
+    Volume here = on(tx, volume.scope(), volume.name(), node);
     Stream<Claim> moved =
         volume.claims().stream().filter(claim -> claim.slot() instanceof SlotKey.Numbered);
+    CopyFacts facts = VolumeCopies.of(tx, volume);
     tx.delete(volume.id());
     tx.put(here.withClaims(Stream.concat(here.claims().stream(), moved).toList()));
+    VolumeCopies.update(
+        tx,
+        here,
+        former -> facts.withSince(tx.revision()).withPresence(CopyFacts.Presence.PRESENT));
+  }
+
+  /** Returns the record of a volume on a node, or a new record that is not stored yet. */
+  static Volume on(State state, String scope, String name, Node node) {
+    VolumeId id = VolumeId.of(scope, name, node.id());
+    Volume stored = state.volume(id);
+    return stored != null
+        ? stored
+        : new Volume(id, Meta.NEW.in(scope), name, node.id(), node.hostname(), List.of());
   }
 
   /**
@@ -368,35 +381,70 @@ public final class VolumeClaims {
   private static void record(
       Transaction tx, Task task, Node node, VolumeName name, Occasion occasion) {
     Volume own = own(tx, name);
+    boolean required = VolumeHomes.isRequired(tx, task);
+    boolean atHome = own != null && own.home().equals(node.id());
+    if (atHome && occasion != Occasion.STARTED) {
+      return;
+    }
+    SlotData found = SlotData.of(tx, name, required);
     Volume data =
-        own != null || occasion == Occasion.ADOPTED
+        occasion == Occasion.ADOPTED || (own != null && tx.node(own.home()) == null)
             ? own
-            : shared(tx, name, VolumeHomes.isRequired(tx, task));
-    if (data == null && occasion != Occasion.ADOPTED && VolumeHomes.isRequired(tx, task)) {
+            : found.best();
+    if (data == null && occasion != Occasion.ADOPTED && required) {
       data = ofOtherSlot(tx, name, true);
     }
     boolean away = data != null && !data.home().equals(node.id());
+    boolean doubtful =
+        occasion != Occasion.ADOPTED && name.isPlain() && found.obstacle(tx, node.id()) != null;
     boolean moves = occasion == Occasion.STARTED || occasion == Occasion.RESUMED;
-    if ((own != null && !away) || (away && !moves)) {
+    if (((away || doubtful) && !moves)
+        || (own != null
+            && !atHome
+            && (required || occasion == Occasion.RESUMED)
+            && isChosenAfter(tx, own, task))) {
       return;
     }
-    if (own != null) {
-      List<Claim> others = new ArrayList<>(own.claims());
-      others.remove(claim(own, name));
-      replaceClaims(tx, own, others);
+    if (!atHome) {
+      if (own != null) {
+        removeClaim(tx, own, claim(own, name));
+      }
+      addClaim(
+          tx,
+          task,
+          node,
+          name,
+          away && occasion == Occasion.STARTED && name.hasHome(tx, false) ? data : null);
     }
-    String filled = name.forTask(task, node);
-    VolumeId id = VolumeId.of(task.scope(), filled, node.id());
-    Volume here = tx.volume(id);
-    if (here == null) {
-      here =
-          new Volume(id, Meta.NEW.in(task.scope()), filled, node.id(), node.hostname(), List.of());
+    Volume here = own(tx, name);
+    if (here != null && occasion == Occasion.STARTED && VolumeCopies.areTracked(tx)) {
+      started(tx, task, name, here, doubtful, required);
+    }
+  }
+
+  /** Checks whether a user or a recovery has chosen a copy since the task was created. */
+  private static boolean isChosenAfter(State state, Volume copy, Task task) {
+    CopyFacts facts = VolumeCopies.of(state, copy);
+    return Math.max(facts.accepted(), facts.recovered()) > task.generation();
+  }
+
+  /**
+   * Records that a slot uses a volume on the task's node.
+   *
+   * @param left the copy with the data that the task has left behind, or null
+   */
+  private static void addClaim(
+      Transaction tx, Task task, Node node, VolumeName name, @Nullable Volume left) {
+    Volume here = on(tx, task.scope(), name.forTask(task, node), node);
+    if (here.claims().isEmpty()) {
+      VolumeCopies.update(tx, here, former -> CopyFacts.of(tx.revision(), tx.now()));
     } else if (name.spec().mode().isJob()
         && task.slot() instanceof SlotKey.Numbered slot
         && slot.number() >= MAX_JOB_SLOTS_WITH_CLAIMS) {
       return;
+    } else if (!VolumeCopies.writers(tx, here).contains(VolumeCopies.number(task.slot()))) {
+      VolumeCopies.doubt(tx, here, VolumeCopies.number(task.slot()), null);
     }
-    Volume left = away && occasion == Occasion.STARTED && name.hasHome(tx, false) ? data : null;
     List<Claim> claims = new ArrayList<>(here.claims());
     claims.add(
         new Claim(
@@ -405,7 +453,40 @@ public final class VolumeClaims {
             name.source(),
             left == null ? null : task.id(),
             left == null ? "" : left.hostname()));
-    tx.put(here.withClaims(claims));
+    VolumeCopies.use(tx, tx.put(here.withClaims(claims)), name, VolumeHomes.isRequired(tx, task));
+  }
+
+  static void removeClaim(Transaction tx, Volume volume, @Nullable Claim claim) {
+    replaceClaims(
+        tx, volume, volume.claims().stream().filter(other -> !other.equals(claim)).toList());
+  }
+
+  /**
+   * Records a task's start on a copy. A writer that only prefers its data makes a doubtful copy the
+   * current one, and so outdates the copies that no existing service writes to.
+   */
+  private static void started(
+      Transaction tx, Task task, VolumeName name, Volume here, boolean doubtful, boolean required) {
+    if (doubtful) {
+      VolumeCopies.startedWithout(tx, here, List.of(task.id()));
+    }
+    if (!name.isWritten()) {
+      return;
+    }
+    VolumeRecovery.written(tx, here);
+    if (doubtful && !required) {
+      int slot = VolumeCopies.number(task.slot());
+      VolumeCopies.doubt(tx, here, slot, null);
+      for (Volume other : shared(tx, name, false)) {
+        if (!other.id().equals(here.id())
+            && other.claims().stream()
+                .filter(VolumeCopies.of(tx, other)::isWriter)
+                .filter(claim -> VolumeCopies.number(claim.slot()) == slot)
+                .allMatch(claim -> tx.in(task.scope()).serviceNamed(claim.service()) == null)) {
+          VolumeCopies.doubt(tx, other, slot, CopyFacts.Doubt.OUTDATED);
+        }
+      }
+    }
   }
 
   /**
@@ -413,7 +494,7 @@ public final class VolumeClaims {
    * the volume. A volume without claims normally stays in the store, because its node still has the
    * data. Such a volume is deleted only if that node has been removed.
    */
-  private static void replaceClaims(Transaction tx, Volume volume, List<Claim> claims) {
+  static void replaceClaims(Transaction tx, Volume volume, List<Claim> claims) {
     if (claims.isEmpty() && tx.node(volume.home()) == null) {
       tx.delete(volume.id());
     } else if (!claims.equals(volume.claims())) {

@@ -19,6 +19,7 @@ import io.swarm4j.store.internal.ScopePolicies;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,11 +108,13 @@ public final class VolumeHomes {
       if (!name.hasHome(state, required)) {
         continue;
       }
-      Volume own = VolumeClaims.own(state, name);
-      if (own != null && counts(state, own, required)) {
-        return own.home();
+      SlotData data = SlotData.of(state, name, required);
+      if (data.claimed()) {
+        return data.copies().get(0).home();
       }
-      shared = shared == null ? VolumeClaims.shared(state, name, required) : shared;
+      if (shared == null && !(required && LabelledVolumes.wasShared(state, name))) {
+        shared = data.best();
+      }
     }
     return shared == null ? null : shared.home();
   }
@@ -171,7 +174,10 @@ public final class VolumeHomes {
     boolean required = isRequired(state, task);
     for (VolumeName name : VolumeName.of(task.serviceId(), state.specOf(task), task.slot())) {
       Volume other =
-          name.hasHome(state, required) ? VolumeClaims.ofOtherSlot(state, name, required) : null;
+          name.hasHome(state, required)
+              ? Optional.ofNullable(SlotData.of(state, name, required).best())
+                  .orElseGet(() -> VolumeClaims.ofOtherSlot(state, name, required))
+              : null;
       if (other != null && state.node(other.home()) != null) {
         return other.home();
       }
@@ -195,6 +201,11 @@ public final class VolumeHomes {
   public static boolean isExpectedBack(Node node) {
     return node.spec().availability() == Node.Availability.ACTIVE
         && (RestartNotice.isAway(node) || node.status().state() == Node.NodeState.UNKNOWN);
+  }
+
+  /** Returns a node with the labels that a tenant's view hides, to match constraints against it. */
+  static @Nullable Node node(State state, NodeId id) {
+    return Confinement.whole(state).node(id);
   }
 
   private static @Nullable NodeId lastNode(State state, ServiceId service, SlotKey slot) {
@@ -255,6 +266,7 @@ public final class VolumeHomes {
       Volume own = VolumeClaims.own(state, name);
       Volume.Claim claim = own == null ? null : VolumeClaims.claim(own, name);
       if (claim == null || !task.id().equals(claim.movedBy()) || !name.hasHome(state, false)) {
+        VolumeFindings.lackOf(state, task, name).ifPresent(left::add);
         continue;
       }
       if (name.hasDevice()) {

@@ -73,6 +73,22 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
         .anyMatch(mount -> mount.driverOptions().getOrDefault("device", "").contains("/"));
   }
 
+  /**
+   * Checks whether the engine keeps the data in the volume itself, and not in memory or on a
+   * device.
+   */
+  boolean isPlain() {
+    return mounts()
+        .noneMatch(
+            mount ->
+                mount.driverOptions().containsKey("device")
+                    || SharedStorage.isNetworkVolume(mount));
+  }
+
+  boolean isWritten() {
+    return mounts().anyMatch(mount -> !mount.readOnly());
+  }
+
   Stream<Mount> mounts() {
     return spec.task().container().mounts().stream()
         .filter(mount -> written.equals(mount.source()));

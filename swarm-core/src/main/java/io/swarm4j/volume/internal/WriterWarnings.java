@@ -34,7 +34,10 @@ public final class WriterWarnings {
               + FenceLabels.SINGLE_WRITER
               + " names the volume "
               + volume
-              + ", whose data stays on one node unless you have created that volume on shared storage; to let another node take over, mount a share, and to make the task wait for its node, set the label swarm4j.moves.local-data to requires"
+              + ", whose data stays on one node unless you have created that volume on shared storage; to let another node take over, mount a share"
+              + (service != null && VolumeHomes.isRequired(state, service.id(), spec)
+                  ? ""
+                  : ", and to make the task wait for its node, set the label swarm4j.moves.local-data to requires")
               + (TaskGrants.areStored(state)
                   ? ""
                   : ". The volume has no home until you run swarm4j finish-upgrade"));

@@ -1,11 +1,13 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.LedgerRuntime;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.VolumeId;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.write.internal.RequestContext;
@@ -53,15 +55,18 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
                   + "; remove the service first"));
     }
     VolumeId id = VolumeId.of(name, node);
-    return view.volume(id) == null
-        ? volumes.remove(name)
-        : volumes
-            .remove(name)
-            .thenCompose(
-                removed ->
-                    removed
-                        ? release(context.renewed(), id)
-                        : CompletableFuture.completedFuture(false));
+    return volumes
+        .remove(name)
+        .thenCompose(
+            removed -> {
+              if (removed) {
+                LedgerRuntime.ledgerOf(host.nodes().runtimes().get(node))
+                    .removed(new Volumes.Held(null, name));
+              }
+              return removed && view.volume(id) != null
+                  ? release(context.renewed(), id)
+                  : CompletableFuture.completedFuture(removed);
+            });
   }
 
   /**
@@ -82,6 +87,6 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
   }
 
   private static boolean isUser(Task task, String name, View view) {
-    return VolumeCatalog.names(view, task).contains(name);
+    return !TaskWaits.isWaitingForVolume(task) && VolumeCatalog.names(view, task).contains(name);
   }
 }

@@ -4,18 +4,28 @@ import io.swarm4j.SwarmVolumes;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.explain.VolumeExplainer;
 import io.swarm4j.model.Account;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.Confinement;
+import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.PendingDeletions;
+import io.swarm4j.volume.internal.VolumeAcceptance;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeProbes;
+import io.swarm4j.write.internal.RequestContext;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link SwarmVolumes} as transactions on the leader. */
 public record VolumesApi(Host engine) implements SwarmVolumes {
+  /** How long a node may take to check a volume, in addition to its heartbeat period. */
+  private static final Duration TIME_TO_ANSWER = Duration.ofSeconds(15);
 
   @Override
   public List<Volume> list() {
@@ -70,5 +80,67 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
           }
           return null;
         });
+  }
+
+  @Override
+  public void accept(String volume, String node) {
+    engine.join(acceptAsync(volume, node));
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> acceptAsync(String volume, String node) {
+    return engine.call(
+        context ->
+            engine.forUsers(
+                engine
+                    .submit(context, tx -> acceptance(tx, volume, node).ask(Confinement.whole(tx)))
+                    .thenCompose(question -> answer(context, question))
+                    .thenCompose(
+                        exists ->
+                            engine.<@Nullable Void>submit(
+                                context.renewed(),
+                                tx -> {
+                                  VolumeAcceptance acceptance = acceptance(tx, volume, node);
+                                  Volume copy = acceptance.target();
+                                  if (exists.isEmpty()) {
+                                    throw new UnavailableException(
+                                        "node "
+                                            + copy.hostname()
+                                            + " has not confirmed that it has volume "
+                                            + copy.name()
+                                            + "; check the node and its engine, and try again");
+                                  } else if (!exists.get()) {
+                                    throw new NotFoundException(
+                                        "node "
+                                            + copy.hostname()
+                                            + " has no volume "
+                                            + copy.name()
+                                            + "; copy the data to that node first");
+                                  }
+                                  acceptance.carryOut(Confinement.whole(tx));
+                                  return null;
+                                }))));
+  }
+
+  /**
+   * Waits for a node's answer. A tenant's own watches would not notice the record that holds it.
+   */
+  private CompletionStage<Optional<Boolean>> answer(RequestContext context, String question) {
+    Duration limit = TIME_TO_ANSWER.plus(engine.known().cluster().spec().heartbeatPeriod());
+    return engine
+        .whole()
+        .watches()
+        .awaitAsync(view -> VolumeProbes.answerTo(view, question).isPresent(), limit)
+        .thenCompose(
+            answered -> engine.submit(context.renewed(), tx -> VolumeProbes.take(tx, question)));
+  }
+
+  private static VolumeAcceptance acceptance(Transaction tx, String volume, String node) {
+    List<Volume> named =
+        tx.volumes().stream().filter(each -> VolumeCatalog.hasName(each, volume)).toList();
+    return VolumeAcceptance.of(
+        Confinement.whole(tx),
+        named.isEmpty() ? List.of(Lookup.volume(tx.volumes(), volume)) : named,
+        Lookup.node(tx, node));
   }
 }

@@ -8,7 +8,9 @@ import io.swarm4j.Workers;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.LedgerRuntime;
 import io.swarm4j.agent.internal.Sample;
+import io.swarm4j.agent.internal.VolumeLedger;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.ManagerRoster;
@@ -56,6 +58,9 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.write.internal.RequestContext;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -113,6 +118,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private final @Nullable FaultInjection faults;
   private final Members members;
   private final Map<NodeId, LocalNode> localNodes = new ConcurrentHashMap<>();
+  private final Map<String, VolumeLedger> ledgers = new ConcurrentHashMap<>();
   private final Map<NodeId, HaltedNode> haltedNodes = new ConcurrentHashMap<>();
 
   /** The nodes that are halted or whose agent was killed, keyed by host name. */
@@ -336,11 +342,26 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     return local.agent;
   }
 
+  private Runtime withLedger(NodeOptions node, Runtime runtime) {
+    Path data = options.dataDirectory();
+    return new LedgerRuntime(
+        runtime,
+        ledgers.computeIfAbsent(
+            node.name(),
+            name ->
+                new VolumeLedger(
+                    data == null
+                        ? null
+                        : data.resolve(
+                            "volume-ledger-" + URLEncoder.encode(name, StandardCharsets.UTF_8)))));
+  }
+
   /** Creates and registers a new agent for a node, without starting the agent. */
   private LocalNode withAgent(NodeId id, NodeOptions node, String address, Runtime runtime) {
     NameResolver names = faults == null ? network.names() : faults.names(network.names());
     Agent agent =
-        new AgentAssembly(id, address, runtime, said -> said.withHostname(node.name()))
+        new AgentAssembly(
+                id, address, withLedger(node, runtime), said -> said.withHostname(node.name()))
             .agent(
                 agentLoop,
                 watchLoop,
@@ -536,7 +557,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   @Override
   public Map<NodeId, Runtime> runtimes() {
     return localNodes.entrySet().stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, node -> node.getValue().runtime));
+        .collect(
+            Collectors.toMap(
+                Map.Entry::getKey,
+                node -> withLedger(node.getValue().options, node.getValue().runtime)));
   }
 
   @Override

@@ -8,8 +8,10 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeFindings;
 import io.swarm4j.volume.internal.VolumeHomes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -42,11 +44,15 @@ public final class VolumeExplainer {
     String waiting =
         names(
             view.tasksOn(volume.home()).stream()
-                .filter(task -> task.isDesiredAlive() && task.state() == TaskState.PENDING)
+                .filter(
+                    task ->
+                        task.isDesiredAlive()
+                            && (task.state() == TaskState.PENDING
+                                || TaskWaits.isWaitingForVolume(task)))
                 .filter(task -> isHeldByData(view, task))
                 .filter(task -> VolumeCatalog.names(view, task).contains(volume.name()))
                 .map(view::nameOf));
-    List<String> problems = new ArrayList<>();
+    List<String> problems = new ArrayList<>(VolumeFindings.of(view, volume));
     if (!waiting.isEmpty()) {
       problems.add("tasks are waiting for this volume: " + waiting + " (" + REMEDY + ")");
     }

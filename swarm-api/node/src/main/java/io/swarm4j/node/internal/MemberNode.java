@@ -5,8 +5,10 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.LedgerRuntime;
 import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.agent.internal.SoleProcess;
+import io.swarm4j.agent.internal.VolumeLedger;
 import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.AgentAssembly;
@@ -141,6 +143,7 @@ public final class MemberNode implements AutoCloseable {
   private final ManagerSupervisor supervisor;
   private final Renewal renewal;
   private final Runtime runtime;
+  private final Runtime withLedger;
   private final @Nullable HostDataPlane dataPlane;
   private final Agent agent;
   private final WorkerPart worker;
@@ -226,6 +229,9 @@ public final class MemberNode implements AutoCloseable {
       remote = new RemoteManagers(client, known, chance, this::handle);
       runtime = untilAssembled.own(newRuntime());
       runtime.locate(settings.directory());
+      withLedger =
+          new LedgerRuntime(
+              runtime, new VolumeLedger(settings.directory().resolve("volume-ledger")));
       if (network != null) {
         network.begin(own.credentials().identity().node(), state::view, state.feed());
         DataPlanes.rememberKernel(settings, identity().node());
@@ -239,7 +245,7 @@ public final class MemberNode implements AutoCloseable {
           new AgentAssembly(
                   identity().node(),
                   address,
-                  runtime,
+                  withLedger,
                   said -> troubles.withBrokenNotice(describe(said)))
               .agent(
                   agentLoop,
@@ -258,7 +264,10 @@ public final class MemberNode implements AutoCloseable {
       }
       WorkerBackend local =
           new WorkerBackend(
-              tasks.state(), agent.ownStreams(), Map.of(identity().node(), runtime), peerCheck());
+              tasks.state(),
+              agent.ownStreams(),
+              Map.of(identity().node(), withLedger),
+              peerCheck());
       worker =
           resources.own(
               new WorkerPart(
@@ -914,7 +923,7 @@ public final class MemberNode implements AutoCloseable {
         part.listen(connections, client, known, members);
         part.open();
         directory.update(memory -> memory.withRaft(group.address().toString(), memory.peers()));
-        ManagerBackend backend = part.backend(runtime, client, agent::hasSession, peerCheck());
+        ManagerBackend backend = part.backend(withLedger, client, agent::hasSession, peerCheck());
         return new RunningManager(
             part, new Host(engineOptions(), watchLoop, backend, backend, part.network()));
       } catch (Throwable failed) {

@@ -54,7 +54,12 @@ public final class ContainerMounts {
     Mount labelled = mount.withLabels(labels);
     return name == null || name.isEmpty()
         ? labelled
-        : labelled.withSource(task.task().scope() + "_" + task.scope() + "_" + name);
+        : labelled.withSource(nameAtEngine(task, name));
+  }
+
+  /** Returns the engine's name for a named volume of a task. */
+  public static String nameAtEngine(TaskContext task, String volume) {
+    return task.scope() == null ? volume : task.task().scope() + "_" + task.scope() + "_" + volume;
   }
 
   /**

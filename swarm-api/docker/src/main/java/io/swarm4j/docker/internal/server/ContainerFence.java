@@ -146,7 +146,8 @@ record ContainerFence(ContainerTools tools, LeaseGuard guard, boolean required, 
     }
   }
 
-  private boolean isLocal(String name) {
+  /** Checks whether an existing volume keeps its data only on this node. */
+  boolean isLocal(String name) {
     InspectVolumeResponse volume = tools.engine().calls().inspectVolumeCmd(name).exec();
     return "local".equals(volume.getDriver())
         && (volume.getOptions() == null || !volume.getOptions().containsKey("device"))

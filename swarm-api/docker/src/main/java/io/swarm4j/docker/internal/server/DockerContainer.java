@@ -2,6 +2,7 @@ package io.swarm4j.docker.internal.server;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectImageResponse;
+import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.ExposedPort;
 import io.swarm4j.agent.ExecStreams;
@@ -18,11 +19,13 @@ import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.LeaseGuard;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineWatch;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerLogReading;
 import io.swarm4j.docker.internal.container.ContainerMeter;
+import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.EngineAttachment;
@@ -53,11 +56,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,7 +76,8 @@ import org.slf4j.LoggerFactory;
  * and it is inspected again after every outage. Calls to the engine are retried during an outage,
  * so each step must tolerate that an unanswered call has already taken effect.
  */
-final class DockerContainer extends EngineTask implements LastingContainer, TaskLease.Guarded {
+final class DockerContainer extends EngineTask
+    implements LastingContainer, TaskLease.Guarded, VolumeUser {
   private static final Logger LOG = LoggerFactory.getLogger(DockerContainer.class);
   private static final int MAX_RECREATIONS = 2;
   private static final long WRITER_POLL_MILLIS = 500;
@@ -99,6 +106,8 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
   private volatile @Nullable String id;
   private volatile @Nullable AutoCloseable pull;
   private volatile Consumer<Reason> progress = reason -> {};
+  private volatile Supplier<CompletionStage<Void>> volumeCheck =
+      () -> CompletableFuture.completedFuture(null);
   private volatile @Nullable InetAddress source;
   private volatile boolean hasDied;
   private volatile boolean killed;
@@ -297,6 +306,7 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
               .retrying()
               .get(
                   () -> {
+                    awaitVolumes();
                     fence.requireStorage(task);
                     return server.owned().create(task);
                   },
@@ -888,5 +898,41 @@ final class DockerContainer extends EngineTask implements LastingContainer, Task
   public boolean countsConnections() {
     ContainerMeter present = details.meter();
     return present != null && present.countsConnections();
+  }
+
+  @Override
+  public boolean createVolumesAfter(Supplier<CompletionStage<Void>> check) {
+    volumeCheck = check;
+    return true;
+  }
+
+  /** Blocks until the container may be created, because the engine then creates missing volumes. */
+  private void awaitVolumes() {
+    try {
+      volumeCheck.get().toCompletableFuture().get();
+    } catch (CancellationException | ExecutionException stopped) {
+      throw new TaskFailure(
+          new Reason.Stopped("never started"),
+          "the task was stopped while it waited for a volume",
+          stopped);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new TaskFailure(
+          new Reason.Stopped("interrupted"), "the wait for a volume was interrupted", stop);
+    }
+  }
+
+  @Override
+  public CompletionStage<Boolean> isLocal(String volume) {
+    return tools
+        .work()
+        .call(
+            () -> {
+              try {
+                return fence.isLocal(ContainerMounts.nameAtEngine(requireContext(), volume));
+              } catch (NotFoundException absent) {
+                return true;
+              }
+            });
   }
 }

@@ -4,15 +4,12 @@ import com.github.dockerjava.api.command.InspectVolumeResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.EngineVolumeNames;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.container.ContainerLabels;
-import io.swarm4j.docker.internal.container.ContainerMounts;
-import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.ScopeId;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,15 +18,6 @@ import org.slf4j.LoggerFactory;
 public final class EngineVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(EngineVolumes.class);
 
-  /**
-   * Matches the name that {@link ContainerMounts} gives to a tenant's volume, {@code <scope>_<scope
-   * id>_<name>}. Volumes are identified by name instead of by label, because a volume that an
-   * operator has restored from a copy has no labels.
-   */
-  private static final Pattern SCOPED = Pattern.compile("[a-z0-9-]+_([a-z0-9]{25})_(.+)");
-
-  private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
-
   private EngineVolumes() {}
 
   /**
@@ -37,27 +25,17 @@ public final class EngineVolumes {
    * which the services of that scope mount it.
    */
   public static List<Volumes.Held> held(EngineConnection engine) {
-    List<InspectVolumeResponse> found =
-        engine.calls().listVolumesCmd().withFilter("driver", List.of("local")).exec().getVolumes();
-    List<Volumes.Held> held = new ArrayList<>();
-    for (InspectVolumeResponse volume : found == null ? List.<InspectVolumeResponse>of() : found) {
-      Matcher scoped = SCOPED.matcher(volume.getName());
-      ScopeId scope = scoped.matches() ? scopeId(scoped.group(1)) : null;
-      if (scope != null) {
-        held.add(new Volumes.Held(scope, scoped.group(2)));
-      } else if (!ANONYMOUS.matcher(volume.getName()).matches()) {
-        held.add(new Volumes.Held(null, volume.getName()));
-      }
-    }
-    return held;
+    return names(engine, "driver", "local").stream()
+        .flatMap(name -> EngineVolumeNames.parse(name).stream())
+        .toList();
   }
 
-  private static @Nullable ScopeId scopeId(String text) {
-    try {
-      return ScopeId.parse(text);
-    } catch (InvalidSpecException onlyLooksLikeOne) {
-      return null;
-    }
+  private static List<String> names(EngineConnection engine, String filter, String value) {
+    return Stream.ofNullable(
+            engine.calls().listVolumesCmd().withFilter(filter, List.of(value)).exec().getVolumes())
+        .flatMap(List::stream)
+        .map(InspectVolumeResponse::getName)
+        .toList();
   }
 
   /**
@@ -70,19 +48,18 @@ public final class EngineVolumes {
       delete(engine, owned, name);
       return;
     }
-    List<InspectVolumeResponse> found =
-        engine
-            .calls()
-            .listVolumesCmd()
-            .withFilter("label", List.of(ContainerLabels.SCOPE_ID + "=" + scope))
-            .exec()
-            .getVolumes();
-    for (InspectVolumeResponse volume : found == null ? List.<InspectVolumeResponse>of() : found) {
-      // The name has the form <scope>_<scope id>_<name> (see ContainerMounts).
-      String[] parts = volume.getName().split("_", 3);
-      if (name.isEmpty() || (parts.length == 3 && parts[2].equals(name))) {
-        delete(engine, owned, volume.getName());
+    for (String volume : names(engine, "name", scope.toString())) {
+      if (EngineVolumeNames.parse(volume)
+          .filter(
+              held -> scope.equals(held.scope()) && (name.isEmpty() || held.name().equals(name)))
+          .isPresent()) {
+        delete(engine, owned, volume);
       }
+    }
+    if (name.isEmpty()) {
+      // Only the label identifies the scope's anonymous volumes.
+      names(engine, "label", ContainerLabels.SCOPE_ID + "=" + scope)
+          .forEach(volume -> delete(engine, owned, volume));
     }
   }
 

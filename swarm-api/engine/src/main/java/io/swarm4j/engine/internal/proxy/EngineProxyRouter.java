@@ -95,6 +95,10 @@ public final class EngineProxyRouter implements Outlet {
       return true;
     } else if (describesContainers(path, request) && NetworkNames.of(access).areNeeded()) {
       return true;
+    } else if (first.equals("volumes")
+        && !access.isOutsideSwarm()
+        && concernsClaims(path, request)) {
+      return true;
     } else if (access.seat().swarm() == null) {
       return isOfWorker(path, request);
     } else if (first.equals("volumes")) {
@@ -152,6 +156,18 @@ public final class EngineProxyRouter implements Outlet {
         && Set.of("GET", "DELETE").contains(method)
         && VolumeCatalog.all(swarm.knownView()).stream()
             .anyMatch(each -> VolumeCatalog.hasName(each, path.get(1)));
+  }
+
+  /** Checks whether a request removes or prunes volumes, or asks which volumes are dangling. */
+  private static boolean concernsClaims(List<String> path, Request request) {
+    return switch (request.method()) {
+      case "GET" ->
+          path.size() == 1
+              && FilterJson.read(request.query().get("filters", "")).containsKey("dangling");
+      case "POST" -> path.equals(List.of("volumes", "prune"));
+      case "DELETE" -> path.size() == 2;
+      default -> false;
+    };
   }
 
   private boolean isOurNetwork(Request request, String reference) {

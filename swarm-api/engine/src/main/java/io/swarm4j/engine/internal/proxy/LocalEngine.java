@@ -391,4 +391,9 @@ public final class LocalEngine implements AutoCloseable {
       return "";
     }
   }
+
+  /** Sends a DELETE request to the engine, and returns its response whatever the status is. */
+  public CompletionStage<Response.Whole> delete(String target) {
+    return client.ask("DELETE", target, new byte[0]);
+  }
 }

@@ -79,9 +79,10 @@ final class JsonStreams {
 
   private static byte[] progress(ObjectNode report) {
     ByteArrayOutputStream lines = new ByteArrayOutputStream();
+
     // Iterates over the elements of all fields of the prune report. Only the array of deleted
     // objects has elements, because the other fields are numbers.
-    for (JsonNode deleted : report) {
+    for (JsonNode deleted : report.deepCopy().without("Warnings")) {
       for (JsonNode name : deleted) {
         lines.writeBytes(
             Json.bytes(Json.object().put("id", name.asText()).put("status", "deleted")));

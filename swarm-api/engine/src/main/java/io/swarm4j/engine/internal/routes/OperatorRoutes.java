@@ -19,7 +19,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.internal.Printable;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
-import io.swarm4j.volume.internal.VolumeHomes;
+import io.swarm4j.volume.internal.VolumeFindings;
 import io.swarm4j.volume.internal.WriterWarnings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,6 +49,7 @@ public final class OperatorRoutes {
             call -> text(StatusReports.of(access, call.variable("name"))))
         .addAsync("POST", "/swarm4j/services/{name}/promote", DEPLOY, this::promote)
         .addAsync("POST", "/swarm4j/services/{name}/abort", DEPLOY, this::abort)
+        .addAsync("POST", "/swarm4j/volumes/accept", OPERATOR, this::acceptVolume)
         .post("/swarm4j/backup", OPERATOR, this::backup)
         .post("/swarm4j/finish-upgrade", OPERATOR, this::finishUpgrade);
   }
@@ -72,7 +73,7 @@ public final class OperatorRoutes {
       }
       View view = Access.allScopes(whole).view();
       found.addAll(allocationProblems(view));
-      found.addAll(missingData(view));
+      found.addAll(VolumeFindings.all(view));
       found.addAll(UnrecordedVolumes.findings(view));
       found.addAll(WriterWarnings.findings(view));
     }
@@ -118,21 +119,28 @@ public final class OperatorRoutes {
         .toList();
   }
 
-  /**
-   * Returns a message for each task that waits for a volume on a node that has been removed from
-   * the swarm.
-   */
-  private static List<String> missingData(View view) {
-    return view.tasks().stream()
-        .filter(task -> task.isDesiredAlive() && !VolumeHomes.removedHome(view, task).isEmpty())
-        .map(
-            task ->
-                "task "
-                    + view.qualifiedNameOf(task)
-                    + " waits: "
-                    + VolumeHomes.removedHome(view, task))
-        .sorted()
-        .toList();
+  private CompletionStage<Response> acceptVolume(Call call) {
+    String volume = call.query().get("volume", "");
+    String node = call.query().get("node", "");
+    if (volume.isEmpty() || node.isEmpty()) {
+      throw new ApiException(
+          400,
+          "specify the volume and the node that has its copy, in the parameters volume and node");
+    }
+    return access
+        .swarm()
+        .scopes()
+        .open(call.query().get("scope", ""))
+        .volumes()
+        .acceptAsync(volume, node)
+        .thenApply(
+            done ->
+                text(
+                    "the copy on node "
+                        + node
+                        + " is now the data of volume "
+                        + volume
+                        + "; other copies are kept"));
   }
 
   private static String verdict(List<String> found) {

@@ -13,7 +13,9 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ScopePolicies;
+import io.swarm4j.volume.internal.ClaimedVolumes;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeCopies;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,6 +40,7 @@ final class StoredVolumes {
   private final View view;
   private final String self;
   private final List<Volume> all;
+  private final ClaimedVolumes claimed;
 
   /**
    * Takes a snapshot of the swarm's volumes. The snapshot is empty on a worker, and on a manager
@@ -48,6 +51,7 @@ final class StoredVolumes {
     view = swarm == null ? View.EMPTY : swarm.view();
     self = access.seat().nodeId();
     all = swarm == null ? List.of() : VolumeCatalog.all(view);
+    claimed = new ClaimedVolumes(view);
   }
 
   boolean isHere(Volume volume) {
@@ -133,16 +137,16 @@ final class StoredVolumes {
 
   /**
    * Returns whether a volume passes the client's filters. For the {@code dangling} filter, a volume
-   * counts as in use if it belongs to a replica such as {@code web.2}, even if no task currently
-   * mounts it.
+   * counts as in use if it is {@linkplain ClaimedVolumes claimed}, even if no task currently mounts
+   * it.
    */
   private boolean passes(Volume volume, Filters filters) {
     return filters.matches("name", volume.name())
         && filters.is("driver", "local")
-        && filters.labels("label", Map.of())
+        && filters.labels("label", VolumeCopies.of(view, volume).labels())
         && (!filters.has("dangling")
             || filters.booleanValue("dangling", true)
-                == (volume.claims().isEmpty() && VolumeCatalog.users(view, volume).isEmpty()));
+                == (!claimed.contains(volume) && VolumeCatalog.users(view, volume).isEmpty()));
   }
 
   ObjectNode write(Volume volume, String name) {
@@ -155,6 +159,10 @@ final class StoredVolumes {
             .put("Name", name)
             .putNull("Options")
             .put("Scope", isHere(volume) ? "local" : "global");
+    Map<String, String> labels = VolumeCopies.of(view, volume).labels();
+    if (!labels.isEmpty()) {
+      labels.forEach(json.putObject("Labels")::put);
+    }
     return withStatus(json, volume);
   }
 

@@ -3,6 +3,7 @@ package io.swarm4j.engine.internal.routes;
 import static io.swarm4j.engine.internal.Permission.ADMINISTER;
 import static io.swarm4j.engine.internal.Permission.READ;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.agent.Volumes;
@@ -16,16 +17,20 @@ import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.internal.TaskContainers;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
+import io.swarm4j.engine.json.FilterJson;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +63,8 @@ public final class VolumeRoutes {
     Filters filters = call.filters("dangling", "driver", "label", "name");
     StoredVolumes stored = new StoredVolumes(access);
     LocalEngine engine = access.engine();
-    CompletionStage<ObjectNode> own = engine == null ? ofRuntime(filters) : engine.read(call);
+    CompletionStage<ObjectNode> own =
+        engine == null ? ofRuntime(filters) : ofEngine(engine, call, filters);
     return own.thenApply(
         answer -> {
           ArrayNode found = answer.get("Volumes") instanceof ArrayNode some ? some : Json.array();
@@ -67,7 +73,37 @@ public final class VolumeRoutes {
         });
   }
 
+  /** Lists the engine's volumes, of which the claimed ones do not count as dangling. */
+  private CompletionStage<ObjectNode> ofEngine(LocalEngine engine, Call call, Filters filters) {
+    if (filters.get("dangling").isEmpty()) {
+      return engine.read(call);
+    }
+    boolean dangling = filters.booleanValue("dangling", true);
+    VolumeProtection protection = new VolumeProtection(access);
+    Map<String, Set<String>> others = FilterJson.read(call.query().get("filters", ""));
+    others.remove("dangling");
+    return engine
+        .read(call)
+        .thenCombine(
+            engine.read(
+                call.with(call.request().withParameter("filters", FilterJson.write(others)))),
+            (matching, all) -> {
+              Set<String> names = new HashSet<>();
+              matching.path("Volumes").forEach(volume -> names.add(volume.path("Name").asText()));
+              ArrayNode shown = matching.putArray("Volumes");
+              for (JsonNode volume : all.path("Volumes")) {
+                String name = volume.path("Name").asText();
+                if (protection.covers(name) ? !dangling : names.contains(name)) {
+                  shown.add(volume);
+                }
+              }
+              return matching;
+            });
+  }
+
   private CompletionStage<ObjectNode> ofRuntime(Filters filters) {
+    Predicate<String> claimed =
+        filters.has("dangling") ? new VolumeProtection(access)::covers : name -> false;
     Map<String, Long> uses = uses();
     return volumes()
         .list()
@@ -81,7 +117,7 @@ public final class VolumeRoutes {
                         each ->
                             !filters.has("dangling")
                                 || filters.booleanValue("dangling", true)
-                                    != uses.containsKey(each.name()))
+                                    != (uses.containsKey(each.name()) || claimed.test(each.name())))
                     .toList())
         .thenApply(
             found -> {
@@ -191,8 +227,13 @@ public final class VolumeRoutes {
               if (answer.status() != 204 && answer.status() != 404) {
                 return CompletableFuture.completedFuture(answer);
               }
+              // A worker cannot release a volume, but can stop waiting for one that is missing.
+              boolean wasAwaited = VolumeProtection.removed(access, name);
               io.swarm4j.model.Volume meant = answer.status() == 204 ? here : stored.find(name);
-              if (answer.status() == 404 && meant == null && !call.query().flag("force")) {
+              if (answer.status() == 404
+                  && meant == null
+                  && !wasAwaited
+                  && !call.query().flag("force")) {
                 throw missing(name);
               }
               return call.asCaller(() -> stored.release(meant))
@@ -210,7 +251,14 @@ public final class VolumeRoutes {
     if (engine == null) {
       return volumes().remove(name).thenApply(removed -> Response.empty(removed ? 204 : 404));
     }
-    return engine.answer(call.with(call.request().withParameter("force", null)));
+    // Only a forced removal gets rid of a volume whose plugin fails.
+    return engine
+        .answer(call.with(call.request().withParameter("force", null)))
+        .thenCompose(
+            answer ->
+                answer.status() >= 500 && call.query().flag("force")
+                    ? engine.answer(call)
+                    : CompletableFuture.completedFuture(answer));
   }
 
   private static ApiException missing(String name) {
@@ -218,10 +266,16 @@ public final class VolumeRoutes {
   }
 
   /**
-   * Removes this node's unused volumes. The volumes of tasks are named volumes, so they are pruned
-   * only with the filter {@code all=true}.
+   * Removes this node's volumes that are neither used nor claimed. The volumes of tasks are named
+   * volumes, so they are pruned only with the filter {@code all=true}.
    */
   private CompletionStage<Response> prune(Call call) {
+    LocalEngine engine = access.engine();
+    VolumeProtection protection = new VolumeProtection(access);
+    if (engine != null) {
+      return new EngineVolumePrune(engine, protection, call).run();
+    }
+    List<String> kept = new ArrayList<>();
     Filters filters = call.filters("all", "label", "label!");
     boolean all = filters.has("all") && filters.booleanValue("all", true);
     CompletionStage<List<Volume>> unwanted =
@@ -234,7 +288,12 @@ public final class VolumeRoutes {
             found -> {
               CompletionStage<ArrayNode> removed = CompletableFuture.completedFuture(Json.array());
               for (Volume each : found) {
-                if (!used.contains(each.name())) {
+                if (used.contains(each.name())) {
+                  continue;
+                }
+                if (protection.covers(each.name())) {
+                  kept.add(each.name());
+                } else {
                   removed =
                       removed.thenCompose(
                           names -> call.asCaller(() -> removeIfUnused(each.name(), names)));
@@ -242,12 +301,7 @@ public final class VolumeRoutes {
               }
               return removed;
             })
-        .thenApply(
-            names -> {
-              ObjectNode node = Json.object();
-              node.set("VolumesDeleted", names);
-              return Answers.json(node.put("SpaceReclaimed", 0));
-            });
+        .thenApply(names -> VolumeProtection.report(call, names, 0, kept));
   }
 
   /**

@@ -1,0 +1,101 @@
+package io.swarm4j.engine.internal.routes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.Swarm;
+import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.agent.internal.EngineVolumeNames;
+import io.swarm4j.agent.internal.LedgerRuntime;
+import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.Answers;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.volume.internal.ClaimedVolumes;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which volumes of this node are claimed, so that they are not dangling and no prune
+ * deletes them.
+ */
+final class VolumeProtection {
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeProtection.class);
+
+  private final Predicate<Held> claimed;
+
+  VolumeProtection(Access access) {
+
+    Swarm whole = access.seat().swarm();
+    if (access.isOutsideSwarm()) {
+      claimed = volume -> false;
+    } else if (isMember(access)
+        && whole != null
+        && access.isManager()
+        && !access.seat().isLeaderless()) {
+      claimed =
+          ClaimedVolumes.on(Access.allScopes(whole).view(), NodeId.parse(access.seat().nodeId()))
+              ::contains;
+    } else {
+      claimed = ledger(access)::protects;
+    }
+  }
+
+  /**
+   * Checks whether the volume that has the given name at this node's engine or runtime is claimed.
+   */
+  boolean covers(String name) {
+    return EngineVolumeNames.parse(name).filter(claimed).isPresent();
+  }
+
+  private static boolean isMember(Access access) {
+    return !access.isTenant() && access.seat().standing() == NodeSeat.Standing.ACTIVE;
+  }
+
+  private static VolumeLedger ledger(Access access) {
+    Swarm local = isMember(access) ? access.seat().local() : null;
+    return LedgerRuntime.ledgerOf(
+        local == null
+            ? null
+            : Access.host(local).nodes().runtimes().get(NodeId.parse(access.seat().nodeId())));
+  }
+
+  /**
+   * Records that a user has given a volume's data up, and returns whether the node expected that
+   * data.
+   */
+  static boolean removed(Access access, String name) {
+    VolumeLedger ledger = ledger(access);
+    Optional<Held> expected = EngineVolumeNames.parse(name).filter(ledger::expects);
+    expected.ifPresent(ledger::removed);
+    return expected.isPresent();
+  }
+
+  /**
+   * Returns the response to a prune, which names each kept volume under {@code Warnings}. The
+   * docker CLI prints nothing but the deleted volumes, so it gets these sentences in that list too.
+   */
+  static Response report(Call call, ArrayNode deleted, long reclaimed, List<String> kept) {
+    ObjectNode report = Json.object().put("SpaceReclaimed", reclaimed);
+    report.set("VolumesDeleted", deleted);
+    boolean cli = String.valueOf(call.request().header("User-Agent")).startsWith("Docker-Client/");
+    for (String name : kept) {
+      String warning =
+          "kept "
+              + name
+              + ", because it may hold the data of a service; delete it with docker volume rm";
+      LOG.info("A prune has {}", warning);
+      report.withArrayProperty("Warnings").add(warning);
+      if (cli) {
+        deleted.add("(" + warning + ")");
+      }
+    }
+    return Answers.json(report);
+  }
+}

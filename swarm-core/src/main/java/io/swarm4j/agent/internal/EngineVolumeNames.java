@@ -1,0 +1,34 @@
+package io.swarm4j.agent.internal;
+
+import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.ScopeId;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Interprets the names of an engine's volumes. Volumes are identified by name instead of by label,
+ * because a volume that an operator has restored from a copy has no labels.
+ */
+public final class EngineVolumeNames {
+  /** Matches the name of a tenant's volume, {@code <scope>_<scope id>_<name>}. */
+  private static final Pattern SCOPED = Pattern.compile("[a-z0-9-]+_([a-z0-9]{25})_(.+)");
+
+  private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
+
+  private EngineVolumeNames() {}
+
+  /** Returns the scope and the name by which services mount a volume, unless it is anonymous. */
+  public static Optional<Held> parse(String name) {
+    Matcher scoped = SCOPED.matcher(name);
+    try {
+      if (scoped.matches()) {
+        return Optional.of(new Held(ScopeId.parse(scoped.group(1)), scoped.group(2)));
+      }
+    } catch (InvalidSpecException onlyLooksLikeAnId) {
+      // The volume belongs to the default scope.
+    }
+    return ANONYMOUS.matcher(name).matches() ? Optional.empty() : Optional.of(new Held(null, name));
+  }
+}

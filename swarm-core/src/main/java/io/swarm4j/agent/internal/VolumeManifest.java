@@ -1,0 +1,29 @@
+package io.swarm4j.agent.internal;
+
+import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Volume.Claim;
+import java.util.List;
+
+/**
+ * The swarm's records of all volumes on one node. The leader sends the manifest whenever it
+ * changes, and the node keeps it in its {@link VolumeLedger}.
+ *
+ * @param revision the revision at which the entries were current
+ * @param probes the volumes for which the node must check now whether they exist
+ */
+public record VolumeManifest(NodeId node, long revision, List<Entry> entries, List<Probe> probes) {
+  /**
+   * The records of one volume.
+   *
+   * @param claimed whether prunes must keep the volume
+   */
+  public record Entry(Held volume, List<Claim> claims, CopyFacts facts, boolean claimed) {}
+
+  /**
+   * The question whether a volume exists.
+   *
+   * @param asked the revision at which the question was stored
+   */
+  public record Probe(Held volume, long asked) {}
+}

@@ -1,0 +1,64 @@
+package io.swarm4j.store.internal;
+
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * The revisions that restores and recoveries have skipped. A node that shows such a revision knows
+ * of changes that the swarm has lost.
+ *
+ * @param gaps the skipped ranges, oldest first
+ * @param awaitsNodes whether some node has neither registered nor been marked as down since the
+ *     latest restore
+ */
+public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
+  /** The feature level from which lost revisions are stored. */
+  public static final int LEVEL = 10;
+
+  private static final String KIND = StoredRecord.RESERVED + "lost-revisions";
+  static final RecordId ID = RecordId.of(Scope.DEFAULT, KIND, "all");
+  private static final LostRevisions NONE = new LostRevisions(List.of(), false);
+
+  /**
+   * The revisions between the last one that was restored and the one at which the swarm continued.
+   */
+  public record Gap(long restored, long continued) {
+    public boolean contains(long revision) {
+      return restored < revision && revision < continued;
+    }
+  }
+
+  /** Reads the lost revisions from the state of the whole swarm. */
+  public static LostRevisions of(State state) {
+    StoredRecord record = state.record(ID);
+    return record == null ? NONE : Encoded.read(LostRevisions.class, record.value());
+  }
+
+  /** Returns the record for a restored state that continues at the given revision. */
+  static StoredRecord after(View restored, long revision, Instant now) {
+    List<Gap> gaps = new ArrayList<>(of(restored).gaps());
+    gaps.add(new Gap(restored.revision(), revision));
+    return new LostRevisions(gaps, true).record(new Meta(revision, now, now));
+  }
+
+  /** Records that every node has registered or is down. */
+  public static void stopAwaitingNodes(Transaction tx) {
+    tx.put(
+        new LostRevisions(of(tx).gaps(), false)
+            .record(Objects.requireNonNull(tx.record(ID)).meta()));
+  }
+
+  private StoredRecord record(Meta meta) {
+    return StoredRecord.of(Scope.DEFAULT, KIND, "all", Encoded.of(LostRevisions.class, this))
+        .withMeta(meta);
+  }
+}

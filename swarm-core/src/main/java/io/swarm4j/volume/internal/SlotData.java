@@ -1,0 +1,161 @@
+package io.swarm4j.volume.internal;
+
+import io.swarm4j.agent.internal.CopyFacts;
+import io.swarm4j.agent.internal.CopyFacts.Doubt;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Volume;
+import io.swarm4j.store.State;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The copies that may hold the data for one mount of a slot. Placement, the node's checks and the
+ * reports all use this answer.
+ *
+ * <p>A slot that writes keeps the copy that it has claimed. Any other slot follows the writers of
+ * the volume, under whatever service name they have run.
+ *
+ * @param copies the candidates, best first. The list is empty if the slot has no data yet, and has
+ *     several entries if writers have used different copies
+ * @param claimed whether the only candidate is the slot's own copy
+ * @param slot the {@linkplain VolumeCopies#number number} of the slot whose data is meant
+ */
+record SlotData(List<Volume> copies, boolean claimed, int slot) {
+  static SlotData of(State state, VolumeName name, boolean required) {
+    int slot = required && name.spec().mode().isJob() ? 1 : VolumeCopies.number(name.slot());
+    Volume own = VolumeClaims.own(state, name);
+    if (own == null || !VolumeHomes.counts(state, own, required)) {
+      return new SlotData(ofOthers(state, name, required, slot), false, slot);
+    }
+    // A reader keeps a copy of unknown age, and a copy to which its constraints tie it.
+    List<Volume> newer =
+        name.isWritten() || VolumeCopies.of(state, own).since() == 0
+            ? List.of()
+            : writtenElsewhere(state, name, own, required, slot);
+    Node home = newer.isEmpty() ? null : VolumeHomes.node(state, newer.get(0).home());
+    return home != null && VolumeNeighbors.allows(name.spec(), home)
+        ? new SlotData(newer, false, slot)
+        : new SlotData(List.of(own), true, slot);
+  }
+
+  /**
+   * Returns the copies of the writers, if a slot has only read its own copy and no writer uses it.
+   */
+  static List<Volume> writtenElsewhere(
+      State state, VolumeName name, Volume own, boolean required, int slot) {
+    if (VolumeCopies.of(state, own)
+        .isWriter(Objects.requireNonNull(VolumeClaims.claim(own, name)))) {
+      return List.of();
+    }
+    List<Volume> written =
+        where(
+            ofOthers(state, name, required, slot),
+            copy -> !VolumeCopies.writers(state, copy).isEmpty());
+    return written.contains(own) ? List.of() : written;
+  }
+
+  private static List<Volume> ofOthers(State state, VolumeName name, boolean required, int slot) {
+    List<Volume> shared = VolumeClaims.shared(state, name, required);
+    if (!VolumeCopies.areTracked(state)) {
+      return shared.stream().limit(1).toList();
+    }
+    List<Volume> written = where(shared, copy -> VolumeCopies.writers(state, copy).contains(slot));
+    if (written.isEmpty() && name.isPlain()) {
+      written = ofOneOtherSlot(state, name, required);
+    }
+    if (written.isEmpty()) {
+      return shared.stream().limit(1).toList();
+    }
+    List<Volume> current = where(written, copy -> doubt(state, copy, slot) == null);
+    List<Volume> ranked =
+        (name.isWritten() || current.isEmpty() ? written : current)
+            .stream()
+                .sorted(
+                    Comparator.comparing((Volume copy) -> !current.contains(copy))
+                        .thenComparing(
+                            copy ->
+                                copy.claims().stream().allMatch(claim -> claim.movedBy() != null)))
+                .toList();
+    boolean agesUnknown =
+        ranked.stream().allMatch(copy -> VolumeCopies.of(state, copy).since() == 0);
+    return agesUnknown ? ranked.subList(0, 1) : ranked;
+  }
+
+  /** Returns the written copies of a slot with another number, unless several slots have copies. */
+  private static List<Volume> ofOneOtherSlot(State state, VolumeName name, boolean required) {
+    List<Volume> written =
+        where(
+            VolumeClaims.ofOtherSlots(state, name, required),
+            copy ->
+                !VolumeCopies.writers(state, copy).isEmpty()
+                    && VolumeHomes.counts(state, copy, required));
+    return written.stream()
+            .allMatch(
+                copy ->
+                    !Collections.disjoint(
+                        VolumeCopies.writers(state, copy),
+                        VolumeCopies.writers(state, written.get(0))))
+        ? where(written, copy -> VolumeClaims.isOfOthers(copy, name))
+        : List.of();
+  }
+
+  private static List<Volume> where(List<Volume> copies, Predicate<Volume> test) {
+    return copies.stream().filter(test).toList();
+  }
+
+  /**
+   * Returns the doubt about a slot's data in a copy, or about any data if the slot has none there.
+   */
+  private static @Nullable Doubt doubt(State state, Volume copy, int slot) {
+    CopyFacts facts = VolumeCopies.of(state, copy);
+    Set<Integer> writers = VolumeCopies.writers(copy.claims(), facts);
+    return writers.contains(slot) || slot == 0
+        ? facts.doubts().get(slot)
+        : writers.stream()
+            .map(facts.doubts()::get)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+  }
+
+  @Nullable Volume best() {
+    return copies.isEmpty() ? null : copies.get(0);
+  }
+
+  /**
+   * Describes why a task on the given node might not find this data, or returns null if it would.
+   */
+  @Nullable String obstacle(State state, @Nullable NodeId node) {
+    Volume best = best();
+    if (best == null || !VolumeCopies.areTracked(state)) {
+      return null;
+    } else if (copies.size() > 1) {
+      return "the copies of volume "
+          + best.name()
+          + " on the nodes "
+          + copies.stream().map(Volume::hostname).sorted().collect(Collectors.joining(" and "))
+          + " have diverged";
+    } else if (!best.home().equals(node)) {
+      return "volume " + best.name() + " is on another node, " + best.hostname();
+    }
+    Doubt doubt = doubt(state, best, slot);
+    return doubt == null ? null : describe(best, doubt);
+  }
+
+  static String describe(Volume copy, Doubt doubt) {
+    return "the copy of volume "
+        + copy.name()
+        + " on node "
+        + copy.hostname()
+        + (doubt == Doubt.OUTDATED
+            ? " is outdated, because the data has since moved or was released"
+            : " has diverged from a copy on another node");
+  }
+}

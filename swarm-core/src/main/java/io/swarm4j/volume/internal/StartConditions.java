@@ -1,0 +1,137 @@
+package io.swarm4j.volume.internal;
+
+import io.swarm4j.agent.internal.CopyFacts;
+import io.swarm4j.agent.internal.VolumeNeeds;
+import io.swarm4j.agent.internal.VolumeNeeds.Hold;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UpdatePolicy.UpdateOrder;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.store.State;
+import io.swarm4j.store.internal.LostRevisions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the {@link VolumeNeeds} of an assigned task from the state of the whole swarm. */
+final class StartConditions {
+  private StartConditions() {}
+
+  static VolumeNeeds of(State state, Task task) {
+    boolean required = VolumeHomes.isRequired(state, task);
+    Node node = state.node(Objects.requireNonNull(task.nodeId()));
+    List<VolumeNeeds.Need> needs = new ArrayList<>();
+    for (VolumeName name : checked(state, task)) {
+      String volume = name.forTask(task, node);
+      Hold hold = null;
+      if (PendingDeletions.isPending(state, task.nodeId(), task.scope(), volume)) {
+        hold = new Hold("the former volume " + volume + " is being deleted", true);
+      } else if (required) {
+        hold = hold(state, task, name);
+      }
+      needs.add(
+          new VolumeNeeds.Need(
+              volume,
+              name.isWritten(),
+              hold,
+              name.isWritten() ? formerWriters(state, task, name) : List.of()));
+    }
+    return new VolumeNeeds(required, needs);
+  }
+
+  /**
+   * Returns the volumes whose data is on one node. A Compose project shares its volumes among
+   * nodes.
+   */
+  static List<VolumeName> checked(State state, Task task) {
+    ServiceSpec spec = state.specOf(task);
+    return ComposeProject.includes(spec) && task.scope().isEmpty()
+        ? List.of()
+        : VolumeName.of(task.serviceId(), spec, task.slot()).stream()
+            .filter(name -> name.isPlain() && name.outlivesTask() && name.hasHome(state, true))
+            .toList();
+  }
+
+  /** Checks whether a task requires data that its node is not known to have. */
+  static boolean awaitsDecision(State state, Task task) {
+    return VolumeHomes.isRequired(state, task)
+        && checked(state, task).stream()
+            .anyMatch(
+                name -> SlotData.of(state, name, true).obstacle(state, task.nodeId()) != null);
+  }
+
+  private static @Nullable Hold hold(State state, Task task, VolumeName name) {
+    SlotData data = SlotData.of(state, name, true);
+    boolean seen =
+        data.copies().stream()
+            .anyMatch(copy -> VolumeCopies.of(state, copy).presence() != CopyFacts.Presence.UNSEEN);
+    if (LostRevisions.of(state).awaitsNodes() && task.slot() instanceof SlotKey.Numbered) {
+      return new Hold(
+          "the swarm was restored, and another node may have a newer copy of volume "
+              + name.source()
+              + "; the task starts when each node has registered or is down",
+          seen);
+    }
+    String obstacle = data.obstacle(state, task.nodeId());
+    if (obstacle == null) {
+      return null;
+    }
+    Volume best = data.copies().get(0);
+    // Removing the volume is no remedy for a task that only stands apart from another service's
+    // data.
+    String remedies =
+        data.copies().size() == 1 && !best.home().equals(task.nodeId())
+            ? "copy the task's volumes to one node and run swarm4j volume accept, mount them in separate services, or start without the data with the label swarm4j.moves.local-data=prefers"
+            : VolumeNeeds.remedies(task.scope(), best.qualifiedName());
+    return new Hold(obstacle + "; " + remedies, seen);
+  }
+
+  /**
+   * Returns the stopping tasks of other services from which a task takes a volume over. A service
+   * that goes on using the volume shares it on purpose, and so does a slot that has already run on
+   * it.
+   */
+  private static List<TaskId> formerWriters(State state, Task task, VolumeName name) {
+    if (name.spec().effectiveUpdate().order() == UpdateOrder.START_FIRST) {
+      return List.of();
+    }
+    return state.tasksOn(Objects.requireNonNull(task.nodeId())).stream()
+        .filter(
+            other ->
+                !other.isDesiredAlive()
+                    && other.holdsNode()
+                    && other.scope().equals(task.scope())
+                    && !other.serviceId().equals(task.serviceId()))
+        .filter(other -> writes(other, state.specOf(other), name) && hasLeft(state, other, name))
+        .filter(
+            other ->
+                state.tasksIn(task.serviceId(), task.slot()).stream()
+                    .noneMatch(
+                        earlier ->
+                            earlier.status().container() != null
+                                && writes(earlier, state.specOf(earlier), name)))
+        .map(Task::id)
+        .sorted()
+        .toList();
+  }
+
+  private static boolean hasLeft(State state, Task writer, VolumeName name) {
+    Service service = state.service(writer.serviceId());
+    return service == null
+        || service.isRemoved()
+        || service.spec().mode().equals(new ServiceMode.Replicated(0))
+        || !writes(writer, service.spec(), name);
+  }
+
+  private static boolean writes(Task task, ServiceSpec spec, VolumeName name) {
+    return VolumeName.of(task.serviceId(), spec, task.slot()).stream()
+        .anyMatch(other -> other.isWritten() && other.source().equals(name.source()));
+  }
+}

@@ -1,0 +1,163 @@
+package io.swarm4j.volume.internal;
+
+import io.swarm4j.agent.internal.CopyFacts;
+import io.swarm4j.agent.internal.CopyFacts.Presence;
+import io.swarm4j.agent.internal.VolumeNeeds;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.Volume.Claim;
+import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.store.State;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Describes missing, outdated and unused data, for {@code explain} and the doctor. */
+public final class VolumeFindings {
+  private VolumeFindings() {}
+
+  /**
+   * Returns the problems of all volumes whose data is required, from the state of the whole swarm.
+   */
+  public static List<String> all(State state) {
+    List<String> found = new ArrayList<>();
+    for (Volume volume : state.volumes()) {
+      if (VolumeCopies.of(state, volume).isRequired()) {
+        of(state, volume).forEach(problem -> found.add(prefix(volume.scope()) + problem));
+      }
+    }
+    for (Service service : state.services()) {
+      if (service.isRemoved() || !VolumeHomes.hasLocalDataInAnySpec(service)) {
+        continue;
+      }
+      for (Task task : state.tasksOf(service.id())) {
+        String why =
+            TaskWaits.isWaitingForVolume(task)
+                ? task.status().err()
+                : VolumeHomes.removedHome(state, task);
+        if (task.isDesiredAlive() && !why.isEmpty()) {
+          found.remove(prefix(task.scope()) + why);
+          found.add("task " + state.qualifiedNameOf(task) + " waits: " + why);
+        }
+      }
+      if (VolumeHomes.isRequired(state, service.id(), service.spec())) {
+        ofRemovedSlots(state, service)
+            .forEach(problem -> found.add("service " + service.qualifiedName() + ": " + problem));
+      }
+    }
+    return found.stream().sorted().toList();
+  }
+
+  private static String prefix(String scope) {
+    return scope.isEmpty() ? "" : "scope " + scope + ": ";
+  }
+
+  /** Returns the problems of one copy. */
+  public static List<String> of(State state, Volume volume) {
+    CopyFacts facts = VolumeCopies.of(state, volume);
+    if (volume.claims().isEmpty()) {
+      return facts.isRequired() && facts.presence() != Presence.UNSEEN
+          ? List.of(
+              "node "
+                  + volume.hostname()
+                  + " holds a copy of volume "
+                  + volume.name()
+                  + " that no slot uses; the copy is kept, so accept it, or remove it with docker volume rm on that node's engine")
+          : List.of();
+    } else if (facts.presence() == Presence.MISSING || facts.presence() == Presence.REPLACED) {
+      return List.of(
+          VolumeNeeds.describe(facts.presence(), volume.scope(), volume.name(), volume.hostname()));
+    }
+    return VolumeCopies.writers(state, volume).stream()
+        .map(facts.doubts()::get)
+        .filter(Objects::nonNull)
+        .distinct()
+        .map(
+            doubt ->
+                SlotData.describe(volume, doubt)
+                    + "; "
+                    + VolumeNeeds.remedies(volume.scope(), volume.qualifiedName()))
+        .toList();
+  }
+
+  /** Describes why a task that has started lacks the current data of a volume, if it does. */
+  static Optional<String> lackOf(State state, Task task, VolumeName name) {
+    Volume own = VolumeClaims.own(state, name);
+    if (own == null || !StartConditions.checked(state, task).contains(name)) {
+      return Optional.empty();
+    }
+    if (task.isDesiredAlive() && task.state() == TaskState.RUNNING) {
+      boolean required = VolumeHomes.isRequired(state, task);
+      SlotData data = SlotData.of(state, name, required);
+      List<Volume> newer = SlotData.writtenElsewhere(state, name, own, required, data.slot());
+      String obstacle =
+          (newer.isEmpty() ? data : new SlotData(newer, false, data.slot()))
+              .obstacle(state, task.nodeId());
+      if (obstacle != null) {
+        return Optional.of(obstacle);
+      }
+    }
+    return VolumeCopies.of(state, own).startedWithout().contains(task.id())
+        ? Optional.of("volume " + own.name() + " was missing or outdated on node " + own.hostname())
+        : Optional.empty();
+  }
+
+  /**
+   * Describes each slot that a scale-down has removed although it has older data than a kept slot.
+   */
+  public static List<String> ofRemovedSlots(State state, Service service) {
+    if (!(service.spec().mode() instanceof ServiceMode.Replicated)
+        || !VolumeHomes.hasLocalData(service.spec())) {
+      return List.of();
+    }
+    Map<Claim, Volume> kept = new LinkedHashMap<>();
+    Map<Claim, Volume> removed = new LinkedHashMap<>();
+    for (Volume volume : state.in(service.scope()).volumes()) {
+      for (Claim claim : volume.claims()) {
+        if (claim.service().equalsIgnoreCase(service.name())
+            && mountOf(service, claim).isPresent()) {
+          boolean exists =
+              state.tasksIn(service.id(), claim.slot()).stream()
+                  .anyMatch(task -> task.desiredState() != TaskState.REMOVE);
+          (exists ? kept : removed).put(claim, volume);
+        }
+      }
+    }
+    List<String> found = new ArrayList<>();
+    removed.values().removeAll(kept.values());
+    removed.forEach(
+        (claim, volume) ->
+            kept.entrySet().stream()
+                .filter(other -> mountOf(service, other.getKey()).equals(mountOf(service, claim)))
+                .filter(
+                    other ->
+                        VolumeCopies.of(state, volume)
+                            .born()
+                            .isBefore(VolumeCopies.of(state, other.getValue()).born()))
+                .findFirst()
+                .ifPresent(
+                    other ->
+                        found.add(
+                            "the removed slot "
+                                + claim
+                                + " has older data in volume "
+                                + volume.qualifiedName()
+                                + " than the kept slot "
+                                + other.getKey()
+                                + "; scale the service up to use that data again, or release the volume")));
+    return found;
+  }
+
+  private static Optional<String> mountOf(Service service, Claim claim) {
+    return VolumeName.of(service.id(), service.spec(), claim.slot()).stream()
+        .filter(name -> name.isPlain() && name.isWritten() && name.source().equals(claim.source()))
+        .map(VolumeName::written)
+        .findFirst();
+  }
+}

@@ -1,0 +1,224 @@
+package io.swarm4j.volume.internal;
+
+import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.agent.internal.CopyFacts;
+import io.swarm4j.agent.internal.CopyFacts.Doubt;
+import io.swarm4j.agent.internal.VolumeManifest;
+import io.swarm4j.agent.internal.VolumeManifest.Entry;
+import io.swarm4j.agent.internal.VolumeReport;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.Volume.Claim;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.Encoded;
+import io.swarm4j.store.internal.LostRevisions;
+import io.swarm4j.store.internal.LostRevisions.Gap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recovers the records of volumes that a restore has lost, from the manifests that nodes remember.
+ *
+ * <p>A manifest counts only if its revision is among the {@link LostRevisions}. A slot claims one
+ * copy at a time, so the latest manifest with the claim has the current copy. If a task has written
+ * to another copy without that knowledge, the copies have diverged. A former home that has lost a
+ * claim shows that its copy is outdated, even if the new home never returns.
+ *
+ * <p>This class is confined to the leader's loop. It changes only records, and stops no task.
+ */
+public final class VolumeRecovery {
+  private final Set<NodeId> awaited = new LinkedHashSet<>();
+  private boolean recovering;
+
+  /** Begins a term of leadership. */
+  public void begin(State state) {
+    awaited.clear();
+    recovering = LostRevisions.of(state).awaitsNodes();
+    if (recovering) {
+      state.nodes().forEach(node -> awaited.add(node.id()));
+    }
+  }
+
+  /** Lets tasks that require their data start, once each node has registered or is down. */
+  public void finishIfComplete(Transaction tx) {
+    if (recovering
+        && awaited.stream()
+            .map(tx::node)
+            .allMatch(node -> node == null || node.status().state() == Node.NodeState.DOWN)) {
+      recovering = false;
+      LostRevisions.stopAwaitingNodes(tx);
+    }
+  }
+
+  /**
+   * Takes over what a registering node remembers.
+   *
+   * @param ledger the node's encoded {@link VolumeReport}, or null
+   * @param live the tasks that the node still has
+   */
+  public void registered(Transaction tx, Node node, @Nullable Payload ledger, List<TaskId> live) {
+    awaited.remove(node.id());
+    List<Gap> gaps = LostRevisions.of(tx).gaps();
+    VolumeManifest manifest =
+        ledger == null || gaps.isEmpty()
+            ? null
+            : Encoded.read(VolumeReport.class, ledger).remembered();
+    if (manifest == null || !manifest.node().equals(node.id())) {
+      return;
+    }
+    for (Gap gap : gaps) {
+      if (gap.contains(manifest.revision())) {
+        doubtAbandoned(tx, manifest);
+        manifest.entries().forEach(entry -> recover(tx, node, entry, manifest.revision(), gap));
+      }
+    }
+    if (manifest.revision() < gaps.get(gaps.size() - 1).continued()) {
+      live.stream()
+          .map(tx::task)
+          .filter(Objects::nonNull)
+          .filter(
+              task ->
+                  task.isDesiredAlive()
+                      && task.state() == TaskState.RUNNING
+                      && node.id().equals(task.nodeId()))
+          .forEach(task -> keptRunning(tx, task));
+    }
+  }
+
+  /** Records that a task writes to a copy, and cannot have known what the lost revisions said. */
+  static void written(Transaction tx, Volume copy) {
+    VolumeCopies.update(tx, copy, facts -> facts.withWrittenAfter(LostRevisions.of(tx).gaps()));
+  }
+
+  private static void keptRunning(Transaction tx, Task task) {
+    for (VolumeName name : StartConditions.checked(tx, task)) {
+      Volume own = name.isWritten() ? VolumeClaims.own(tx, name) : null;
+      if (own != null && own.home().equals(task.nodeId())) {
+        written(tx, own);
+      } else if (own != null) {
+        VolumeCopies.doubt(tx, own, VolumeCopies.number(task.slot()), Doubt.DIVERGED);
+      }
+    }
+  }
+
+  private static boolean isOlder(CopyFacts facts, long revision) {
+    return facts.since() <= revision && facts.recovered() < revision;
+  }
+
+  /**
+   * Marks the data as outdated that the restored state expects on a node, but its manifest does
+   * not.
+   */
+  private static void doubtAbandoned(Transaction tx, VolumeManifest manifest) {
+    Map<Held, Set<Integer>> kept = new HashMap<>();
+    manifest
+        .entries()
+        .forEach(
+            entry -> kept.put(entry.volume(), VolumeCopies.writers(entry.claims(), entry.facts())));
+    for (Volume volume : tx.volumes()) {
+      if (volume.home().equals(manifest.node())
+          && isOlder(VolumeCopies.of(tx, volume), manifest.revision())) {
+        Set<Integer> slots = kept.getOrDefault(UnrecordedVolumes.key(tx, volume), Set.of());
+        VolumeCopies.writers(tx, volume).stream()
+            .filter(slot -> !slots.contains(slot))
+            .forEach(slot -> VolumeCopies.doubt(tx, volume, slot, Doubt.OUTDATED));
+      }
+    }
+  }
+
+  private static void recover(Transaction tx, Node node, Entry entry, long revision, Gap gap) {
+    String scope = UnrecordedVolumes.scopeName(tx, entry.volume());
+    if (scope == null) {
+      return;
+    }
+    Volume here = VolumeClaims.on(tx, scope, entry.volume().name(), node);
+    boolean recorded = tx.volume(here.id()) != null;
+    CopyFacts stored = VolumeCopies.of(tx, here);
+    boolean releasedSince =
+        !recorded
+            && (entry.facts().since() <= gap.restored()
+                || PendingDeletions.isPending(tx, node.id(), scope, here.name()));
+    if (releasedSince
+        || (recorded && Math.max(stored.accepted(), stored.recovered()) >= revision)) {
+      return;
+    }
+    Map<String, CopyFacts.Use> users = new TreeMap<>(stored.users());
+    users.putAll(entry.facts().users());
+    Map<Integer, Doubt> doubts = new TreeMap<>(stored.doubts());
+    doubts.keySet().removeAll(VolumeCopies.writers(entry.claims(), entry.facts()));
+    doubts.putAll(entry.facts().doubts());
+    CopyFacts facts = entry.facts().withRecovered(revision).withUsers(users).withDoubts(doubts);
+    List<Claim> claims = new ArrayList<>(here.claims());
+    for (Claim claim : entry.claims()) {
+      if (claims.stream().noneMatch(other -> isSame(claim, other))
+          && wins(tx, scope, claim, facts)) {
+        claims.add(claim);
+      }
+    }
+    Volume recovered =
+        recorded && claims.equals(here.claims()) ? here : tx.put(here.withClaims(claims));
+    VolumeCopies.update(tx, recovered, former -> facts);
+    VolumeCopies.followPolicies(tx, List.of(recovered));
+  }
+
+  private static boolean isSame(Claim one, Claim other) {
+    return one.slot().equals(other.slot())
+        && one.service().equalsIgnoreCase(other.service())
+        && one.source().equals(other.source());
+  }
+
+  /**
+   * Decides whether a recovered copy gets a claim. If so, takes the claim from the recorded copy.
+   */
+  private static boolean wins(Transaction tx, String scope, Claim claim, CopyFacts mine) {
+    int slot = VolumeCopies.number(claim.slot());
+    for (Volume rival : tx.in(scope).volumesClaimed(claim.source(), claim.slot())) {
+      Claim recorded =
+          rival.claims().stream().filter(other -> isSame(claim, other)).findFirst().orElse(null);
+      if (recorded == null) {
+        continue;
+      }
+      CopyFacts theirs = VolumeCopies.of(tx, rival);
+      boolean outdated = theirs.doubts().get(slot) == Doubt.OUTDATED;
+      if (mine.doubts().get(slot) == Doubt.OUTDATED
+          || (!outdated && theirs.accepted() > mine.recovered())) {
+        return false;
+      } else if (mine.isWriter(claim)
+          && !outdated
+          && (wasWrittenUnaware(theirs, mine) || wasWrittenUnaware(mine, theirs))) {
+        VolumeCopies.doubt(tx, rival, slot, Doubt.DIVERGED);
+        return false;
+      } else if (!outdated && theirs.recovered() > mine.recovered()) {
+        return false;
+      }
+      VolumeClaims.removeClaim(tx, rival, recorded);
+    }
+    return true;
+  }
+
+  /**
+   * Checks whether a copy was written after a restore that had lost the claim of the other copy.
+   */
+  private static boolean wasWrittenUnaware(CopyFacts copy, CopyFacts other) {
+    return copy.accepted() < other.recovered()
+        && copy.writtenAfter().stream()
+            .anyMatch(
+                gap ->
+                    gap.contains(other.recovered())
+                        && !(gap.contains(copy.recovered())
+                            && copy.recovered() > other.recovered()));
+  }
+}
