@@ -3,9 +3,14 @@ package io.swarm4j.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.agent.internal.VolumeNeeds;
+import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.history.Chunk;
+import io.swarm4j.store.internal.LostRevisions;
+import io.swarm4j.volume.internal.VolumeProbes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
@@ -46,6 +51,11 @@ class StoredTypesTest {
     Map<String, Class<?>> roots = new TreeMap<>();
     roots.put("history.chunk", Chunk.class);
     roots.put("log", LogEntry.class);
+    roots.put("record.lost-revisions", LostRevisions.class);
+    roots.put("record.volume-probe", VolumeProbes.Question.class);
+    roots.put("volume.ledger", VolumeLedger.Stored.class);
+    roots.put("volume.needs", VolumeNeeds.class);
+    roots.put("volume.report", VolumeReport.class);
     roots.put("snapshot", StoreObject.class);
     try {
       roots.put("history", Class.forName("io.swarm4j.store.history.Steps"));

@@ -119,6 +119,14 @@ class SwarmVolumesTest {
       scaleToZero(processes);
       assertThat(requests.get("/volumes").json().path("Volumes")).hasSize(1);
 
+      if (way.equals("prune")) {
+        var report =
+            requests.post("/volumes/prune?filters=%7B%22all%22%3A%5B%22true%22%5D%7D", "").json();
+        assertThat(report.path("VolumesDeleted")).isEmpty();
+        assertThat(report.at("/Warnings/0").asText()).startsWith("kept data");
+        processes.services().remove("db");
+        assertThat(processes.await(view -> view.services().isEmpty(), LIMIT)).isTrue();
+      }
       switch (way) {
         case "java" -> processes.nodes().volumes("m1").remove("data").toCompletableFuture().join();
         case "rm" ->

@@ -134,6 +134,7 @@ class TenantWalkTest {
       OPERATOR   POST /swarm4j/doctor
       OPERATOR   POST /swarm4j/backup
       OPERATOR   POST /swarm4j/finish-upgrade
+      OPERATOR   POST /swarm4j/volumes/accept
       OPERATOR   GET /swarm4j/scopes
       OPERATOR   POST /swarm4j/scopes/policy?name=acme
       OPERATOR   POST /swarm4j/scopes/create?name=more

@@ -1,0 +1,459 @@
+package io.swarm4j.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.SimulatedSwarm;
+import io.swarm4j.Swarm;
+import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Quota;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.UpdatePolicy.UpdateOrder;
+import io.swarm4j.model.Volume;
+import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.VolumeFindings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Checks on simulated disks that a tenant's database starts on its own data, or waits and says why.
+ */
+@Tag("slow")
+class VolumeDataTest {
+  private static final ServiceSpec DB = ServiceSpec.of("db", "db").withVolume("data", "/data");
+  private static final List<String> NODES = List.of("m1", "w1", "w2");
+
+  private final SimulatedSwarm sim =
+      SimulatedSwarm.builder()
+          .managers(1)
+          .workers(2)
+          .image("db", SimulatedImage.INSTANT.withStopDelay(Duration.ofSeconds(8)))
+          .start();
+  private final SimulatedCluster cluster = sim.cluster();
+  private final Swarm acme = sim.swarm().scopes().create("acme", ScopeQuota.NONE);
+  private final Held data = new Held(sim.swarm().scopes().get("acme").id(), "data");
+
+  @AfterEach
+  void close() {
+    sim.close();
+  }
+
+  private Map<Held, Set<Integer>> disk(String node) {
+    return cluster.machine(node).disk.volumes;
+  }
+
+  private void settle() {
+    sim.pass(Duration.ofSeconds(90));
+  }
+
+  private void createOn(String node, ServiceSpec spec) {
+    NODES.stream()
+        .filter(other -> !other.equals(node))
+        .forEach(other -> sim.swarm().nodes().availability(other, Node.Availability.PAUSE));
+    acme.services().create(spec);
+    settle();
+    NODES.forEach(each -> sim.swarm().nodes().availability(each, Node.Availability.ACTIVE));
+  }
+
+  private List<String> hosts(String service) {
+    return acme.services().tasks(service).stream()
+        .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
+        .map(task -> cluster.machineOf(task.nodeId()))
+        .toList();
+  }
+
+  private void scale(int replicas) {
+    acme.services().scale("db", replicas);
+    settle();
+  }
+
+  private void rebootWithoutDisk() {
+    cluster.powerOff("w1", false);
+    disk("w1").clear();
+    cluster.powerOn("w1");
+    settle();
+  }
+
+  private void copyTo(String node) {
+    disk(node).put(data, new TreeSet<>());
+  }
+
+  private void moveTo(String node) {
+    scale(0);
+    copyTo(node);
+    acme.volumes().accept("data", node);
+    scale(1);
+  }
+
+  private void restore(View backup) {
+    cluster.power().restore(backup);
+    settle();
+  }
+
+  private String doctor() {
+    return String.join("\n", VolumeFindings.all(cluster.view()));
+  }
+
+  private static ServiceSpec preferring(ServiceSpec spec) {
+    return spec.withLabel(ConfirmedRows.POLICY, "prefers");
+  }
+
+  private void assertWaits(String why) {
+    assertThat(hosts("db")).isEmpty();
+    assertThat(acme.services().tasks("db"))
+        .filteredOn(Task::isDesiredAlive)
+        .map(task -> task.status().reason())
+        .containsExactly(new Reason.AwaitingVolume("data"));
+    assertThat(List.of(acme.services().explain("db").toString(), doctor()))
+        .allSatisfy(
+            text -> assertThat(text).contains(why, "swarm4j volume accept --scope acme data"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"disk", "release", "delete", "prefers"})
+  void theSameTaskWaitsForAMissingVolumeUntilARemedyIsApplied(String remedy) {
+    createOn("w1", DB);
+    rebootWithoutDisk();
+    TaskId waiting = acme.tasks().get("db.1").id();
+    cluster.deposeLeader();
+    settle();
+    assertWaits("volume data is missing on node w1");
+    assertThat(disk("w1")).isEmpty();
+
+    switch (remedy) {
+      case "disk" -> copyTo("w1");
+      case "release" -> acme.volumes().release("data");
+      case "delete" -> acme.volumes().delete("data");
+      default -> acme.services().update("db", VolumeDataTest::preferring);
+    }
+    settle();
+
+    assertThat(cluster.runtime("w1").runningTasks()).containsExactly(waiting);
+    assertThat(disk("w1")).containsKey(data);
+    assertThat(doctor()).isEmpty();
+    assertThat(acme.services().explain("db").toString().contains("without its data"))
+        .isEqualTo(remedy.equals("prefers"));
+  }
+
+  @Test
+  void anEmptyVolumeThatAnotherServiceHasCreatedDoesNotCountAsTheData() {
+    createOn("w1", DB);
+    acme.services().create(preferring(DB.withName("other")));
+    settle();
+    rebootWithoutDisk();
+
+    assertThat(hosts("other")).containsExactly("w1");
+    assertWaits("created it again without the data");
+    acme.volumes().accept("data", "w1");
+    settle();
+    assertThat(hosts("db")).containsExactly("w1");
+  }
+
+  @Test
+  void aGlobalTaskWaitsOnlyOnTheNodeThatLacksItsVolume() {
+    acme.services().create(DB.withMode(new ServiceMode.Global()));
+    settle();
+    rebootWithoutDisk();
+    assertThat(hosts("db")).containsExactlyInAnyOrder("m1", "w2");
+  }
+
+  @Test
+  void aFirstStartThatNeverCreatedItsVolumeIsRepeated() {
+    cluster.runtime("w1").failStarts(1);
+    createOn("w1", DB);
+    assertThat(disk("w1")).isEmpty();
+    cluster.heal();
+    settle();
+    assertThat(hosts("db")).containsExactly("w1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tmpfs, tmpfs", "nfs, :/export", "ext4, /dev/sdb"})
+  void aVolumeWithADeviceIsCreatedAgain(String type, String device) {
+    sim.swarm()
+        .services()
+        .create(
+            ServiceSpec.of("db", "db")
+                .withConstraint("node.hostname==w1")
+                .withLabel(ConfirmedRows.POLICY, "requires")
+                .withMount(
+                    Mount.volume("data", "/data")
+                        .withDriverOptions(Map.of("type", type, "device", device))));
+    settle();
+    rebootWithoutDisk();
+    assertThat(cluster.runtime("w1").running()).isOne();
+  }
+
+  @Test
+  void acceptingMovesAWaitingTaskAndKeepsTheOtherCopyUntilItIsRemoved() {
+    createOn("w1", DB);
+    cluster.powerOff("w1", false);
+    settle();
+    copyTo("w2");
+
+    acme.volumes().accept("data", "w2");
+    cluster.heal();
+    settle();
+
+    assertThat(hosts("db")).containsExactly("w2");
+    assertThat(doctor()).contains("node w1 holds a copy of volume data that no slot uses");
+    assertThat(disk("w1").remove(data)).isNotNull();
+    settle();
+    assertThat(acme.volumes().list()).map(Volume::qualifiedName).containsExactly("data@w2");
+  }
+
+  @Test
+  void acceptingIsRefusedUnlessTheNodeConfirmsTheCopyAndNoTaskUsesAnother() {
+    copyTo("w2");
+    createOn("w1", DB);
+    assertThatThrownBy(() -> acme.volumes().accept("data", "w2"))
+        .hasMessageContaining("in use by db.1");
+    scale(0);
+    List<Volume> before = acme.volumes().list();
+    disk("w2").clear();
+
+    assertThatThrownBy(() -> acme.volumes().accept("data", "w2"))
+        .isInstanceOf(NotFoundException.class)
+        .hasMessageContaining("node w2 has no volume data");
+    assertThatThrownBy(() -> acme.volumes().accept("data", "w9"))
+        .isInstanceOf(NotFoundException.class);
+    assertThatThrownBy(() -> sim.swarm().volumes().accept("data", "w1"))
+        .isInstanceOf(NotFoundException.class);
+    copyTo("w2");
+    cluster.powerOff("w2", false);
+    assertThatThrownBy(() -> acme.volumes().accept("data", "w2"))
+        .isInstanceOf(UnavailableException.class)
+        .hasMessageContaining("has not confirmed");
+    assertThat(acme.volumes().list()).isEqualTo(before);
+  }
+
+  @Test
+  void acceptingDoesNotMixTheVolumesOfReplicas() {
+    sim.swarm().nodes().availability("m1", Node.Availability.PAUSE);
+    acme.services().create(DB.withReplicas(2));
+    settle();
+    scale(0);
+    copyTo("m1");
+
+    assertThatThrownBy(() -> acme.volumes().accept("data", "m1"))
+        .hasMessageContaining("data@w1, data@w2");
+    assertThatThrownBy(() -> acme.volumes().accept("data@w1", "w2"))
+        .hasMessageContaining("holds the data of db.");
+    acme.volumes().accept("data@w1", "m1");
+    assertThat(acme.volumes().list())
+        .map(volume -> volume.claims().size())
+        .containsExactly(1, 0, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestoredSwarmWaitsForTheNewerCopy(boolean movedByRelease) {
+    createOn("w1", DB);
+    View backup = cluster.view();
+    if (movedByRelease) {
+      acme.services().remove("db");
+      settle();
+      copyTo("w2");
+      acme.volumes().release("data");
+      createOn("w2", DB);
+    } else {
+      moveTo("w2");
+    }
+    cluster.powerOff("w2", false);
+
+    for (int i = 0; i < 2; i++) {
+      restore(backup);
+      assertWaits("on node w1 is outdated");
+    }
+    cluster.heal();
+    settle();
+    assertThat(hosts("db")).containsExactly("w2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"w1", "w2"})
+  void copiesThatHaveDivergedWaitForADecision(String chosen) {
+    createOn("w1", DB);
+    View backup = cluster.view();
+    cluster.powerOff("w1", false);
+    moveTo("w2");
+    cluster.powerOff("w2", false);
+    restore(backup);
+    cluster.powerOn("w1");
+    settle();
+    cluster.powerOn("w2");
+    settle();
+    assertThat(hosts("db")).containsExactly("w1");
+    assertThat(doctor()).contains("has diverged");
+
+    scale(0);
+    scale(1);
+    assertWaits("has diverged");
+    acme.volumes().accept("data", chosen);
+    settle();
+    assertThat(hosts("db")).containsExactly(chosen);
+    restore(backup);
+    assertThat(hosts("db")).containsExactly(chosen);
+  }
+
+  @Test
+  void aScaleDownRemovesTheSlotThatWasAddedWhileTheDataWasAway() {
+    createOn("w1", DB);
+    cluster.powerOff("w1", false);
+    settle();
+    for (int i = 0; i < 2; i++) {
+      scale(2);
+      assertThat(hosts("db")).hasSize(1);
+      cluster.deposeLeader();
+      scale(1);
+    }
+    cluster.heal();
+    settle();
+    assertThat(hosts("db")).containsExactly("w1");
+    assertThat(doctor()).isEmpty();
+  }
+
+  @Test
+  void aRemovedSlotWithOlderDataIsReported() {
+    createOn("w1", DB);
+    scale(2);
+    cluster.powerOff("w1", false);
+    settle();
+    scale(1);
+    assertThat(List.of(acme.services().explain("db").toString(), doctor()))
+        .allSatisfy(
+            text ->
+                assertThat(text)
+                    .contains("the removed slot db.1 has older data in volume data@w1"));
+  }
+
+  @Test
+  void aStackThatArrivesServiceByServiceKeepsItsVolumesTogether() {
+    for (ServiceSpec spec :
+        List.of(
+            DB,
+            ServiceSpec.of("web", "web").withVolume("uploads", "/up"),
+            DB.withName("backup").withVolume("uploads", "/up"))) {
+      acme.services().create(spec.withLabel(Quota.NAMESPACE, "shop"));
+      sim.pass(Duration.ofSeconds(2));
+    }
+    sim.pass(Duration.ofSeconds(3));
+    assertThat(hosts("backup")).hasSize(1).isEqualTo(hosts("db")).isEqualTo(hosts("web"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node.role==worker, false", "node.hostname==w1, true"})
+  void aStackGoesWhereAllConstraintsHoldOrWarns(String constraint, boolean warns) {
+    String file =
+        """
+        services:
+          db: {image: db, volumes: ["data:/data"], deploy: {placement: {constraints: [%s]}}}
+          web: {image: web, volumes: ["up:/up"], deploy: {placement: {constraints: [node.hostname==w2]}}}
+          zip: {image: zip, volumes: ["data:/data:ro", "up:/up:ro"]}
+        volumes: {data: {}, up: {}}
+        """
+            .formatted(constraint);
+    List<String> warnings =
+        sim.swarm().stacks().deployText(file, ComposeOptions.of("shop")).warnings();
+    settle();
+    assertThat(warnings.toString().contains("no node satisfies all their constraints"))
+        .isEqualTo(warns);
+    assertThat(cluster.runtime("w2").running() == 3).isEqualTo(!warns);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"successor, 1", "reader, 2", "start-first, 2", "sharing, 2"})
+  void onlyASuccessorWaitsForAStoppingWriter(String kind, int running) {
+    createOn("w1", DB);
+    if (kind.equals("sharing")) {
+      acme.services().update("db", spec -> spec.withImage("db:2"));
+    } else {
+      acme.services().remove("db");
+    }
+    acme.services()
+        .create(
+            ServiceSpec.of("next", "db")
+                .withMount(Mount.volume("data", "/data").withReadOnly(kind.equals("reader")))
+                .withUpdate(
+                    UpdatePolicy.builder()
+                        .order(
+                            kind.equals("start-first")
+                                ? UpdateOrder.START_FIRST
+                                : UpdateOrder.STOP_FIRST)
+                        .build()));
+    sim.pass(Duration.ofSeconds(4));
+    assertThat(cluster.runtime("w1").running()).isEqualTo(running);
+    sim.pass(Duration.ofSeconds(6));
+    assertThat(hosts("next")).containsExactly("w1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aWorkerKnowsWhichVolumesAreClaimed(boolean required) {
+    VolumeLedger ledger = cluster.machine("w1").ledger;
+    createOn("w1", required ? DB : preferring(DB));
+    scale(0);
+    assertThat(ledger.protects(data)).isTrue();
+    acme.services().remove("db");
+    settle();
+    assertThat(ledger.protects(data)).isEqualTo(required);
+    acme.volumes().release("data");
+    settle();
+    assertThat(ledger.protects(data)).isFalse();
+
+    cluster.powerOff("m1", false);
+    settle();
+    assertThat(ledger.protects(data)).isTrue();
+    assertThat(ledger.protects(new Held(null, "unrelated"))).isFalse();
+  }
+
+  @Test
+  void theChecksBeginWithTheUpgradeWhichStopsNoTask() {
+    cluster.join(cluster.submit(tx -> tx.put(tx.cluster().withFeatureLevel(9))));
+    copyTo("w2");
+    createOn("w1", DB);
+    rebootWithoutDisk();
+    List<TaskId> running = cluster.runtime("w1").runningTasks();
+    assertThat(cluster.view().cluster().featureLevel()).isEqualTo(9);
+    assertThat(cluster.view().records("swarm4j.volume-copy")).isEmpty();
+
+    sim.swarm().finishUpgrade();
+    sim.pass(Duration.ofSeconds(1));
+
+    assertThat(cluster.runtime("w1").runningTasks()).hasSize(1).isEqualTo(running);
+    rebootWithoutDisk();
+    assertWaits("is missing on node w1");
+  }
+
+  @Test
+  void anIdleSwarmWritesNothingEvenWhileATaskWaits() {
+    createOn("w1", DB);
+    scale(2);
+    rebootWithoutDisk();
+    long revision = cluster.view().revision();
+    sim.pass(Duration.ofMinutes(10));
+    assertThat(cluster.view().revision()).isEqualTo(revision);
+  }
+}
