@@ -16,12 +16,14 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.internal.StateDigest;
 import io.swarm4j.write.internal.Premise;
 import io.swarm4j.write.internal.ValidatedRead;
 import io.swarm4j.write.internal.WriteRefusal;
@@ -147,6 +149,13 @@ public final class NodeProtocol {
   /** Returns the audit trail of the called manager. Only managers may call this method. */
   static final MethodDescriptor<AuditRequest, AuditReport.Part> AUDIT =
       method("Audit", MethodType.UNARY, AuditRequest.class, AuditReport.Part.class);
+
+  /**
+   * Returns the digest of the called manager's newest state. Only managers may call this method. A
+   * manager before version 0.10.0 refuses it, so it needs no feature level.
+   */
+  public static final MethodDescriptor<DigestRequest, StateDigest> DIGEST =
+      method("Digest", MethodType.UNARY, DigestRequest.class, StateDigest.class);
 
   /** Resolves a service or task name on the networks of the caller's tasks. */
   public static final MethodDescriptor<Question, Answer> RESOLVE =
@@ -374,6 +383,8 @@ public final class NodeProtocol {
    * @param reads the queries that the client's request made, each with a digest of its result. A
    *     follower with an earlier Swarm4J version sends none, and a leader with an earlier version
    *     ignores them
+   * @param overwrites the records that the request sets without having read them. A leader with an
+   *     earlier version ignores them, and refuses the write if such a record has changed
    */
   public record WriteRequest(
       long base,
@@ -381,7 +392,8 @@ public final class NodeProtocol {
       List<Long> expected,
       long number,
       @SinceLevel(3) @Nullable List<Premise> premises,
-      @SinceLevel(5) @Nullable List<ValidatedRead> reads) {}
+      @SinceLevel(5) @Nullable List<ValidatedRead> reads,
+      @SinceLevel(10) @Nullable List<RecordId> overwrites) {}
 
   /**
    * The leader's response to a {@link WriteRequest}, with which a follower has forwarded the
@@ -441,6 +453,9 @@ public final class NodeProtocol {
 
   /** A request for a manager's audit trail. */
   public record AuditRequest() {}
+
+  /** Asks a manager for the digest of its state. */
+  public record DigestRequest() {}
 
   /**
    * A request to resolve a name on behalf of a task.
