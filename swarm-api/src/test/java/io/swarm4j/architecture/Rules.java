@@ -201,7 +201,7 @@ final class Rules {
         .resideOutsideOfPackage("io.swarm4j.store.codec")
         .and()
         .haveNameNotMatching(
-            ".*\\.(DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration|WorkerDeclarations|Fingerprint|EntrySize)(\\$.*)?")
+            ".*\\.(Encoded|DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration|WorkerDeclarations|Fingerprint|EntrySize)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(RecordCodec.class)

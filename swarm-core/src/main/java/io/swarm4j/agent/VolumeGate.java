@@ -209,7 +209,16 @@ final class VolumeGate {
               need.name(),
               agent.runtime().describe().hostname()));
     } else if (missing) {
-      ledger().replace(volume);
+      // Another service must not mistake the empty volume for its data, even after a power failure.
+      CompletableFuture<Boolean> recorded = ledger().replace(volume);
+      if (ledger().isRequired(volume) && !recorded.getNow(false)) {
+        ask(() -> recorded);
+        return waitFor(
+            need,
+            "volume "
+                + need.name()
+                + " is missing, and the node has yet to record that; if this lasts, check its data directory");
+      }
     }
     return true;
   }

@@ -25,7 +25,7 @@ final class SimulatedMachine {
   final String address;
   final Loop hardware;
   final SimulatedDisk disk = new SimulatedDisk();
-  final VolumeLedger ledger = new VolumeLedger(null);
+  final VolumeLedger ledger = new VolumeLedger();
   SimulatedRuntime runtime;
 
   /** The name under which the machine's next process registers, or null if it was never renamed. */

@@ -186,6 +186,7 @@ class VolumeDataTest {
     assertThat(disk("w1")).isEmpty();
     cluster.heal();
     settle();
+    sim.pass(Duration.ofMinutes(10)); // The failures have lengthened the restart delay.
     assertThat(hosts("db")).containsExactly("w1");
   }
 

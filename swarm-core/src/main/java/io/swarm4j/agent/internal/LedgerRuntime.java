@@ -14,6 +14,6 @@ public final class LedgerRuntime extends ForwardingRuntime {
 
   /** Returns the ledger of a runtime, or an empty ledger in memory if the runtime has none. */
   public static VolumeLedger ledgerOf(@Nullable Runtime runtime) {
-    return runtime instanceof LedgerRuntime with ? with.ledger : new VolumeLedger(null);
+    return runtime instanceof LedgerRuntime with ? with.ledger : new VolumeLedger();
   }
 }

@@ -3,28 +3,20 @@ package io.swarm4j.agent.internal;
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.agent.internal.CopyFacts.Presence;
 import io.swarm4j.agent.internal.VolumeManifest.Entry;
-import io.swarm4j.model.Payload;
-import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.store.internal.Encoded;
-import io.swarm4j.store.seal.SafeFile;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
+import io.swarm4j.time.Loop;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's memory of its volumes. It consists of the leader's latest {@link VolumeManifest}, and of
@@ -32,11 +24,10 @@ import org.slf4j.LoggerFactory;
  * no longer lists is missing, whereas a volume without a note may never have been created.
  *
  * <p>The ledger is a file in the node's data directory, so it survives the loss of the engine's
- * disk and a restore of the swarm. Each change is synced before the method returns. If that fails,
- * the ledger continues in memory, and retries after the next listing. This class is thread-safe.
+ * disk and a restore of the swarm. The file is written in the background. If that fails, the ledger
+ * continues in memory, and retries after the next listing. This class is thread-safe.
  */
-public final class VolumeLedger {
-  private static final Logger LOG = LoggerFactory.getLogger(VolumeLedger.class);
+public final class VolumeLedger implements AutoCloseable {
   private static final int MAX_REPORTED_TASKS = 16;
 
   /** The content of the file. */
@@ -52,29 +43,30 @@ public final class VolumeLedger {
   public record Note(
       Held volume, long seen, @Nullable List<String> replacedFor, List<TaskId> startedWithout) {}
 
-  private final @Nullable Path file;
+  private final @Nullable LedgerFile file;
   private final Map<Held, Entry> entries = new LinkedHashMap<>();
   private final Map<Held, Note> notes = new LinkedHashMap<>();
   private @Nullable VolumeManifest manifest;
-  private @Nullable Stored saved;
+
   private boolean current;
   private long removals;
 
-  /** Opens the ledger in a file, which need not exist. Without a file, the ledger is in memory. */
-  public VolumeLedger(@Nullable Path file) {
-    this.file = file;
-    if (file != null && Files.exists(file)) {
-      try {
-        Stored stored = Encoded.read(Stored.class, new Payload(verified(Files.readAllBytes(file))));
-        setManifest(stored.manifest());
-        stored.notes().forEach(note -> notes.put(note.volume(), note));
-        saved = stored;
-      } catch (IOException | SwarmException damaged) {
-        LOG.warn(
-            "{} cannot be read, so the node relies on the leader's records of its volumes",
-            file,
-            damaged);
-      }
+  /** Creates a ledger in memory. */
+  public VolumeLedger() {
+    file = null;
+  }
+
+  /**
+   * Opens the ledger in a file, which need not exist.
+   *
+   * @param newLoop creates the loop that writes the file, when the first write is due
+   */
+  public VolumeLedger(Path path, Supplier<Loop> newLoop) {
+    file = new LedgerFile(path, newLoop);
+    Stored stored = file.read();
+    if (stored != null) {
+      setManifest(stored.manifest());
+      stored.notes().forEach(note -> notes.put(note.volume(), note));
     }
   }
 
@@ -166,11 +158,15 @@ public final class VolumeLedger {
     save();
   }
 
-  /** Records that a task is about to create an empty volume in place of a missing one. */
-  public synchronized void replace(Held volume) {
+  /**
+   * Records that a task is about to create an empty volume in place of a missing one. The result
+   * completes with whether that record is durable.
+   */
+  public synchronized CompletableFuture<Boolean> replace(Held volume) {
     notes.computeIfPresent(
         volume, (same, note) -> new Note(volume, note.seen(), List.of(), note.startedWithout()));
     save();
+    return file == null ? CompletableFuture.completedFuture(true) : file.written();
   }
 
   /** Checks whether a volume was replaced by an empty one to which the slot has not written yet. */
@@ -237,38 +233,15 @@ public final class VolumeLedger {
   }
 
   private void save() {
-    if (file == null || manifest == null || (saved == null && entries.isEmpty())) {
-      return;
-    }
-    Stored latest = new Stored(manifest, List.copyOf(notes.values()));
-    if (!latest.equals(saved)) {
-      byte[] content = Encoded.of(Stored.class, latest).bytes();
-      try {
-        SafeFile.write(
-            file,
-            ByteBuffer.allocate(Long.BYTES + content.length)
-                .putLong(checksum(content))
-                .put(content)
-                .array());
-        saved = latest;
-      } catch (IOException failure) {
-        LOG.warn(
-            "{} cannot be written; free some space, or correct the permissions", file, failure);
-      }
+    if (file != null && manifest != null) {
+      file.save(new Stored(manifest, List.copyOf(notes.values())));
     }
   }
 
-  private static byte[] verified(byte[] bytes) throws IOException {
-    byte[] content = Arrays.copyOfRange(bytes, Math.min(Long.BYTES, bytes.length), bytes.length);
-    if (content.length == 0 || ByteBuffer.wrap(bytes).getLong() != checksum(content)) {
-      throw new IOException("the checksum does not match");
+  @Override
+  public void close() {
+    if (file != null) {
+      file.close();
     }
-    return content;
-  }
-
-  private static long checksum(byte[] content) {
-    CRC32C sum = new CRC32C();
-    sum.update(content);
-    return sum.getValue();
   }
 }

@@ -32,7 +32,8 @@ public record VolumeNeeds(boolean required, List<Need> volumes) {
 
   /** Returns the remedies for a task that waits for a decision about a volume. */
   public static String remedies(String scope, String volume) {
-    return "choose a node's copy with swarm4j volume accept "
+    return (scope.isEmpty() ? "" : "have the operator ")
+        + "choose a node's copy with swarm4j volume accept "
         + (scope.isEmpty() ? "" : "--scope " + scope + " ")
         + volume
         + " NODE, or give the data up with docker volume rm or the label swarm4j.moves.local-data=prefers";
@@ -47,7 +48,9 @@ public record VolumeNeeds(boolean required, List<Need> volumes) {
             ? " was missing on node "
                 + hostname
                 + ", and a task has created it again without the data; restore its files and "
-            : " is missing on node " + hostname + "; bring its disk back, ")
+            : " is missing on node "
+                + hostname
+                + "; bring its disk back, scale the service to 0 and restore the files, ")
         + remedies(scope, volume);
   }
 }

@@ -90,6 +90,7 @@ public final class VolumeFeed {
   public Affected follow(Commit commit) {
     View view = commit.after();
     if (!VolumeCopies.areTracked(view)) {
+      byNode = null;
       return NOTHING;
     }
     Set<NodeId> nodes = new LinkedHashSet<>();

@@ -9,6 +9,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
+import io.swarm4j.time.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,10 +28,12 @@ class VolumeLedgerTest {
   private static final Held DATA = new Held(null, "data");
   private static final NodeId NODE = new Ids(Chance.seeded(1)).node();
 
+  private final VirtualTime time = new VirtualTime(1);
   @TempDir private Path folder;
 
   private VolumeLedger open() {
-    return new VolumeLedger(folder.resolve("ledger"));
+    time.settle();
+    return new VolumeLedger(folder.resolve("ledger"), () -> time.newLoop("ledger"));
   }
 
   private static VolumeManifest manifest(long since, Presence presence) {
@@ -73,6 +77,7 @@ class VolumeLedgerTest {
   @ValueSource(ints = {0, 3, 20})
   void aDamagedLedgerProtectsAllVolumesAndIsRebuiltFromTheLeader(int length) throws IOException {
     open().receive(manifest(5, Presence.PRESENT));
+    time.settle();
     Path file = folder.resolve("ledger");
     Files.write(file, Arrays.copyOf(Files.readAllBytes(file), length));
 
@@ -80,5 +85,20 @@ class VolumeLedgerTest {
     assertThat(ledger.protects(new Held(null, "other"))).isTrue();
     ledger.receive(manifest(5, Presence.PRESENT));
     assertThat(open().expects(DATA)).isTrue();
+  }
+
+  @Test
+  void aFailedWriteIsReportedAndRepeatedWithoutBlockingTheCaller() throws IOException {
+    VolumeLedger ledger = open();
+    Files.delete(folder);
+    ledger.receive(manifest(5, Presence.PRESENT));
+    CompletableFuture<Boolean> recorded = ledger.replace(DATA);
+    assertThat(recorded).isNotDone();
+    time.settle();
+    assertThat(recorded).isCompletedWithValue(false);
+
+    Files.createDirectory(folder);
+    ledger.beginListing().accept(Set.of(DATA));
+    assertThat(open().isReplacedFor(DATA, "db.1")).isTrue();
   }
 }

@@ -350,17 +350,16 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   private Runtime withLedger(NodeOptions node, Runtime runtime) {
+    return new LedgerRuntime(runtime, ledgers.computeIfAbsent(node.name(), this::openLedger));
+  }
+
+  private VolumeLedger openLedger(String node) {
     Path data = options.dataDirectory();
-    return new LedgerRuntime(
-        runtime,
-        ledgers.computeIfAbsent(
-            node.name(),
-            name ->
-                new VolumeLedger(
-                    data == null
-                        ? null
-                        : data.resolve(
-                            "volume-ledger-" + URLEncoder.encode(name, StandardCharsets.UTF_8)))));
+    return data == null
+        ? new VolumeLedger()
+        : new VolumeLedger(
+            data.resolve("volume-ledger-" + URLEncoder.encode(node, StandardCharsets.UTF_8)),
+            () -> options.time().newLoop("swarm-" + options.name() + "-ledger"));
   }
 
   /** Creates and registers a new agent for a node, without starting the agent. */
@@ -642,6 +641,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         host.watches()::close,
         () -> Closeables.quietly(faults == null ? null : faults::prepareToClose),
         () -> options.containers().ifPresent(ContainerRuntimes::prepareToClose),
+        () -> ledgers.values().forEach(VolumeLedger::close),
         this::storeUsage,
         // Deletes the marker file whose presence at the next start would indicate a crash. This
         // must happen while the managers still hold the lock on the data directory.

@@ -231,7 +231,11 @@ public final class MemberNode implements AutoCloseable {
       runtime.locate(settings.directory());
       withLedger =
           new LedgerRuntime(
-              runtime, new VolumeLedger(settings.directory().resolve("volume-ledger")));
+              runtime,
+              resources.own(
+                  new VolumeLedger(
+                      settings.directory().resolve("volume-ledger"),
+                      () -> time.newLoop(name + "-ledger"))));
       if (network != null) {
         network.begin(own.credentials().identity().node(), state::view, state.feed());
         DataPlanes.rememberKernel(settings, identity().node());

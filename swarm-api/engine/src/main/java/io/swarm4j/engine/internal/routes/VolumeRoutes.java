@@ -285,6 +285,12 @@ public final class VolumeRoutes {
     Set<String> used = access.isOutsideSwarm() ? Set.of() : uses().keySet();
     return unwanted
         .thenCompose(
+            found ->
+                found.stream().allMatch(each -> used.contains(each.name()))
+                    ? CompletableFuture.completedFuture(found)
+                    // This fails on a worker that does not know its tasks yet.
+                    : Access.host(access.local()).state().caughtUp().thenApply(current -> found))
+        .thenCompose(
             found -> {
               CompletionStage<ArrayNode> removed = CompletableFuture.completedFuture(Json.array());
               for (Volume each : found) {
