@@ -3,6 +3,8 @@ package io.swarm4j;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.VolumeManifest;
+import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.ManagerAssembly;
@@ -37,6 +39,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Authored;
+import io.swarm4j.store.Commit;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.MemoryLog;
@@ -46,6 +49,8 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.volume.internal.VolumeCopies;
+import io.swarm4j.volume.internal.VolumeFeed;
 import io.swarm4j.write.internal.Forwarder;
 import io.swarm4j.write.internal.LeaderLink;
 import io.swarm4j.write.internal.RequestContext;
@@ -118,6 +123,7 @@ public final class LaggingFollower implements AutoCloseable {
     follower = Swarm.on(followerHost);
     CompletableFuture<Void> leads = new CompletableFuture<>();
     leading.onLeading(() -> leads.complete(null));
+    leading.manager().store().onCommit(this::confirmVolumes);
     following.manager().open();
     leading.manager().open();
     leaderHost.join(leads);
@@ -130,6 +136,22 @@ public final class LaggingFollower implements AutoCloseable {
     addNode("w1", NodeRole.WORKER);
     // A follower's first request passes the read barrier, so no test could make it lag.
     leaderHost.join(followerHost.submit(tx -> true));
+  }
+
+  /** Stands in for the agents, and answers that each volume for which the swarm asks exists. */
+  private void confirmVolumes(Commit commit) {
+    for (Node node : commit.after().nodes()) {
+      for (VolumeManifest.Probe probe :
+          new VolumeFeed().manifest(commit.after(), node.id()).probes()) {
+        VolumeReport report =
+            new VolumeReport(null, List.of(), List.of(new VolumeReport.Answer(probe, true)));
+        leading
+            .manager()
+            .control()
+            .offer(tx -> VolumeCopies.report(tx, node.id(), report))
+            .thenRun(this::deliver);
+      }
+    }
   }
 
   private ManagerAssembly manager(String name, Log log) {

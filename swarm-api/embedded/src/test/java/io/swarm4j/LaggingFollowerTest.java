@@ -312,6 +312,11 @@ class LaggingFollowerTest {
         };
     row("SwarmVolumes.delete", volume, s -> s.volumes().delete("data"), volume);
     row("SwarmVolumes.release", volume, s -> s.volumes().release("data"), volume);
+    row(
+        "SwarmVolumes.accept",
+        volume,
+        s -> s.volumes().accept("data@w1", "m1"),
+        () -> leader.volumes().release("data@m1"));
     row("Swarm.update", s -> limitHistory(s, 7), () -> limitHistory(leader, 3));
     Runnable older = () -> managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(3)));
     row("Swarm.finishUpgrade", Swarm::finishUpgrade, older);

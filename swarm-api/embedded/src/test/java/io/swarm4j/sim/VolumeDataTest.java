@@ -337,6 +337,20 @@ class VolumeDataTest {
   }
 
   @Test
+  void aStopgapIsKeptOnceTheOlderDataIsGivenUp() {
+    createOn("w1", DB);
+    rebootWithoutDisk();
+    scale(2);
+    List<String> stopgap = hosts("db");
+    acme.volumes().release("data@w1");
+    settle();
+    cluster.powerOff("w1", false);
+    settle();
+    scale(1);
+    assertThat(hosts("db")).hasSize(1).isEqualTo(stopgap);
+  }
+
+  @Test
   void aRemovedSlotWithOlderDataIsReported() {
     createOn("w1", DB);
     scale(2);

@@ -187,6 +187,13 @@ class LaggingFollowerRoutesTest {
                           List.of())));
         };
     row("DELETE /volumes/{id}", volume, "data", "");
+    query(
+        "POST /swarm4j/volumes/accept",
+        () -> {
+          leader.volumes().list().forEach(each -> leader.volumes().release(each.qualifiedName()));
+          volume.run();
+        },
+        "volume=data&node=w1");
     update(
         "POST /swarm/update",
         () ->

@@ -7,9 +7,12 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,8 +31,43 @@ public final class StopgapSlots {
 
   private StopgapSlots() {}
 
-  /** Returns the numbers of a service's stopgap slots. */
-  public static Set<Integer> of(State state, ServiceId service) {
+  /**
+   * Returns the numbers of a service's stopgap slots. A slot no longer counts once the older data
+   * has been given up, because the slot may then have the only data.
+   */
+  public static Set<Integer> of(State state, ServiceId id) {
+    Set<Integer> stopgaps = stored(state, id);
+    Service service = state.service(id);
+    if (service != null && !stopgaps.isEmpty()) {
+      Instant oldest =
+          state.slotsOf(id).stream()
+              .filter(slot -> !stopgaps.contains(VolumeCopies.number(slot)))
+              .map(slot -> born(state, service, slot))
+              .min(Comparator.naturalOrder())
+              .orElse(Instant.MAX);
+      stopgaps.removeIf(
+          number -> !oldest.isBefore(born(state, service, new SlotKey.Numbered(number))));
+    }
+    return stopgaps;
+  }
+
+  /**
+   * Returns when the oldest data of a slot was first recorded, or the end of time if it has none.
+   */
+  private static Instant born(State state, Service service, SlotKey slot) {
+    return copies(state, service, slot)
+        .map(copy -> VolumeCopies.of(state, copy).born())
+        .min(Comparator.naturalOrder())
+        .orElse(Instant.MAX);
+  }
+
+  private static Stream<Volume> copies(State state, Service service, SlotKey slot) {
+    return VolumeName.of(service.id(), service.spec(), slot).stream()
+        .filter(VolumeName::isWritten)
+        .flatMap(name -> SlotData.of(state, name, true).copies().stream());
+  }
+
+  private static Set<Integer> stored(State state, ServiceId service) {
     return Stream.ofNullable(RECORDS.get(state, service))
         .flatMap(String::lines)
         .map(Integer::valueOf)
@@ -51,7 +89,7 @@ public final class StopgapSlots {
             .mapToInt(VolumeCopies::number)
             .min()
             .orElse(0);
-    Set<Integer> stopgaps = of(tx, service.id());
+    Set<Integer> stopgaps = stored(tx, service.id());
     for (int number : numbers) {
       if (oldestWaiting > 0
           && (oldestWaiting < number
@@ -85,8 +123,7 @@ public final class StopgapSlots {
             || tasks.stream()
                 .anyMatch(
                     task -> TaskWaits.isWaitingForVolume(task) || TaskWaits.isUnschedulable(task))
-            || VolumeName.of(service.id(), service.spec(), slot).stream()
-                .flatMap(name -> SlotData.of(state, name, true).copies().stream())
+            || copies(state, service, slot)
                 .anyMatch(copy -> !VolumeFindings.of(state, copy).isEmpty()));
   }
 

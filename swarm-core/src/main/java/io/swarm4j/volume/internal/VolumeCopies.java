@@ -174,10 +174,28 @@ public final class VolumeCopies {
       if (sighting.presence() == Presence.MISSING && volume.claims().isEmpty()) {
         tx.delete(volume.id());
       } else {
-        update(tx, volume, facts -> facts.withPresence(sighting.presence()));
+        update(
+            tx,
+            volume,
+            facts ->
+                facts
+                    .withPresence(sighting.presence())
+                    .withBorn(wasGivenUp(tx, facts, sighting) ? tx.now() : facts.born()));
         startedWithout(tx, volume, sighting.startedWithout());
       }
     }
+  }
+
+  /**
+   * Checks whether a user has removed a volume at its node, or its writers have started without it.
+   */
+  private static boolean wasGivenUp(State state, CopyFacts facts, VolumeReport.Sighting sighting) {
+    return sighting.presence() == Presence.UNSEEN
+        ? facts.presence() != Presence.UNSEEN
+        : sighting.presence() == Presence.PRESENT
+            && sighting.startedWithout().stream()
+                .anyMatch(
+                    task -> state.task(task) != null && !facts.startedWithout().contains(task));
   }
 
   /** Deletes the facts of a volume unless the volume is recorded. */

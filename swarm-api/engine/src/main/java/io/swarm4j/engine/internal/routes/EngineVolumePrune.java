@@ -61,10 +61,8 @@ record EngineVolumePrune(LocalEngine engine, VolumeProtection protection, Call c
     Set<String> deleted = new LinkedHashSet<>();
     CompletionStage<?> done = usage;
     for (String name : unwanted) {
-      // The engine refuses to remove a volume that a container has begun to use.
       done =
-          done.thenCompose(previous -> engine.delete("/volumes/" + name))
-              .thenApply(answer -> answer.status() == 204 && deleted.add(name));
+          done.thenCompose(previous -> delete(name)).thenApply(gone -> gone && deleted.add(name));
     }
     return done.thenCombine(
         usage,
@@ -77,6 +75,13 @@ record EngineVolumePrune(LocalEngine engine, VolumeProtection protection, Call c
                     .mapToLong(volume -> Math.max(0, volume.at("/UsageData/Size").asLong()))
                     .sum(),
                 kept));
+  }
+
+  /** Deletes a volume, unless it has since been claimed or a container has begun to use it. */
+  private CompletionStage<Boolean> delete(String name) {
+    return protection.covers(name)
+        ? CompletableFuture.completedFuture(false)
+        : engine.delete("/volumes/" + name).thenApply(answer -> answer.status() == 204);
   }
 
   private boolean isSelected(JsonNode volume, Filters filters) {

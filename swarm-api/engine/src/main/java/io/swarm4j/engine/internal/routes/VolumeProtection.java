@@ -39,9 +39,19 @@ final class VolumeProtection {
         && whole != null
         && access.isManager()
         && !access.seat().isLeaderless()) {
-      claimed =
+      // The ledger adds the claims that arise while a prune is in progress.
+      Predicate<Held> stored =
           ClaimedVolumes.on(Access.allScopes(whole).view(), NodeId.parse(access.seat().nodeId()))
               ::contains;
+      long revision = whole.knownView().revision();
+      VolumeLedger ledger = ledger(access);
+      claimed =
+          stored.or(
+              volume ->
+                  Optional.ofNullable(ledger.manifest())
+                          .filter(latest -> latest.revision() > revision)
+                          .isPresent()
+                      && ledger.protects(volume));
     } else {
       claimed = ledger(access)::protects;
     }
