@@ -74,7 +74,7 @@ class ScopeWalkTest {
     confined(Configs.class, "addVersion create get list remove rotate updateLabels users");
     confined(Swarm.class, "control transact");
     confined(Records.class, "find get kind list put remove watch");
-    confined(SwarmVolumes.class, "delete explain get list release");
+    confined(SwarmVolumes.class, "accept delete explain get list release");
     confined(History.class, "at between during firstRevision firstTime of ofNode ofService ofTask");
   }
 

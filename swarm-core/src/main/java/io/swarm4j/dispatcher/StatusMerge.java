@@ -106,12 +106,14 @@ final class StatusMerge {
   /**
    * Returns the status that a node has reported, but keeps the stored reason if the leader is
    * delaying the task's start. A restart delay is an example of such a reason. The node may prepare
-   * the task in the meantime, but its progress does not end the delay.
+   * the task in the meantime, but its progress does not end the delay. A wait for a volume is shown
+   * instead, because it may need a user's action.
    */
   private static TaskStatus keepingHold(Task task, TaskStatus reported) {
     Reason held = task.status().reason();
     if (held == null
         || !held.isHold()
+        || reported.reason() instanceof Reason.AwaitingVolume
         || task.desiredState() != TaskState.READY
         || reported.state().isAfter(TaskState.READY)) {
       return reported;

@@ -361,6 +361,7 @@ final class PendingStarts {
         || task.state().isBefore(TaskState.ASSIGNED)
         || task.state().isTerminal()
         || isHeld(task)
+        || TaskWaits.isWaitingForVolume(task)
         || LostNodes.isCutOff(task)) {
       return;
     }

@@ -1,7 +1,9 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
@@ -61,7 +63,7 @@ final class SlotsReturnToTheirData implements Invariant {
     }
     for (Change change : commit.changes()) {
       if (change.latest() instanceof Volume decided
-          && (change.after() == null || isAccepted(commit, decided))) {
+          && (change.after() == null || isChosen(commit, decided))) {
         for (Volume.Claim claim : decided.claims()) {
           places
               .keySet()
@@ -80,9 +82,10 @@ final class SlotsReturnToTheirData implements Invariant {
     }
   }
 
-  private static boolean isAccepted(Commit commit, Volume volume) {
-    return VolumeCopies.of(commit.after(), volume).accepted()
-        != VolumeCopies.of(commit.before(), volume).accepted();
+  private static boolean isChosen(Commit commit, Volume volume) {
+    CopyFacts before = VolumeCopies.of(commit.before(), volume);
+    CopyFacts after = VolumeCopies.of(commit.after(), volume);
+    return after.accepted() != before.accepted() || after.recovered() != before.recovered();
   }
 
   private static boolean isOf(Data data, Volume.Claim claim) {
@@ -128,6 +131,7 @@ final class SlotsReturnToTheirData implements Invariant {
   private static boolean runsAlone(State state, Task task) {
     return task.isDesiredAlive()
         && task.state() == TaskState.RUNNING
+        && !(task.status().reason() instanceof Reason.NodeLost)
         && state.in(task.scope()).services().stream()
                 .filter(service -> service.name().equalsIgnoreCase(state.specOf(task).name()))
                 .flatMap(service -> state.tasksIn(service.id(), task.slot()).stream())

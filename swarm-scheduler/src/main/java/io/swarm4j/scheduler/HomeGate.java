@@ -12,6 +12,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.VolumeHomes;
 import io.swarm4j.volume.internal.VolumeNeighbors;
+import io.swarm4j.volume.internal.VolumeRecovery;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class HomeGate {
   private final Eligibility eligibility;
   private final Set<TaskId> waiting = new LinkedHashSet<>();
-  private boolean awaitsStack;
+  private boolean hasDelayed;
 
   HomeGate(PlacementOptions options, State state) {
     this.eligibility = new Eligibility(options.filters());
@@ -43,9 +44,9 @@ final class HomeGate {
 
   /** Checks whether a task may be placed now. If not, records the reason in the task's status. */
   boolean admits(Task task, Transaction tx) {
-    if (VolumeNeighbors.awaitsStack(tx, task)) {
-      explain(
-          task, "waiting for the other services of the stack, to keep their volumes together", tx);
+    String delay = delay(task, tx);
+    if (delay != null) {
+      explain(task, delay, tx);
       waiting.add(task.id());
       return false;
     }
@@ -60,7 +61,7 @@ final class HomeGate {
 
   /** Returns the tasks whose wait is over to the scheduler. Returns false if work remains. */
   boolean release(Transaction tx) {
-    awaitsStack = false;
+    hasDelayed = false;
     for (Iterator<TaskId> i = waiting.iterator(); i.hasNext(); ) {
       if (tx.isFull()) {
         return false;
@@ -73,8 +74,8 @@ final class HomeGate {
       Node home = home(task, tx);
       if (home != null && (VolumeHomes.isExpectedBack(home) || isCatchingUp(home, tx))) {
         explain(task, home, tx);
-      } else if (VolumeNeighbors.awaitsStack(tx, task)) {
-        awaitsStack = true;
+      } else if (delay(task, tx) != null) {
+        hasDelayed = true;
       } else {
         tx.put(task.withStatus(task.status().because(Reason.InProgress.of(task.state()), "")));
         i.remove();
@@ -88,7 +89,17 @@ final class HomeGate {
    * state.
    */
   boolean needsPolling() {
-    return awaitsStack;
+    return hasDelayed;
+  }
+
+  /** Describes why the right node for a task's data is not known yet, or returns null if it is. */
+  private static @Nullable String delay(Task task, Transaction tx) {
+    if (VolumeRecovery.awaitsNewerCopy(tx, task)) {
+      return "the swarm was restored, and a node that has yet to register may have a newer copy of the task's volume";
+    }
+    return VolumeNeighbors.awaitsStack(tx, task)
+        ? "waiting for the other services of the stack, to keep their volumes together"
+        : null;
   }
 
   private @Nullable Node home(Task task, State state) {

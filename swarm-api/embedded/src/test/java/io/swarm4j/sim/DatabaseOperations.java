@@ -137,6 +137,8 @@ final class DatabaseOperations implements AutoCloseable {
     for (int left = seconds; left > 0; left -= 10) {
       sim.pass(Duration.ofSeconds(Math.min(left, 10)));
       rows.tick();
+      // Nodes cannot tell two volumes of one name apart, so a replaced volume never comes back.
+      unmounted.forEach((node, volumes) -> volumes.keySet().removeAll(disk(node).keySet()));
     }
   }
 

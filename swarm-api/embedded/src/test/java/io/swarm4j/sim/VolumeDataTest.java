@@ -172,6 +172,23 @@ class VolumeDataTest {
   }
 
   @Test
+  void anUpdateThatNeedsAVolumeOfAnotherNodeKeepsTheOldTaskAndSaysWhy() {
+    createOn("w2", DB.withName("former"));
+    acme.services().remove("former");
+    createOn("w1", ServiceSpec.of("db", "db").withVolume("log", "/log"));
+    List<TaskId> old = cluster.runtime("w1").runningTasks();
+    acme.services().update("db", spec -> spec.withVolume("data", "/data"));
+    settle();
+    assertThat(cluster.runtime("w1").runningTasks()).isEqualTo(old);
+    assertThat(doctor()).contains("volume data is on another node, w2");
+
+    copyTo("w1");
+    acme.volumes().accept("data", "w1");
+    settle();
+    assertThat(cluster.runtime("w1").runningTasks()).hasSize(1).isNotEqualTo(old);
+  }
+
+  @Test
   void aGlobalTaskWaitsOnlyOnTheNodeThatLacksItsVolume() {
     acme.services().create(DB.withMode(new ServiceMode.Global()));
     settle();

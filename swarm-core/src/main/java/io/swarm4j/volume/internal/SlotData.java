@@ -5,6 +5,7 @@ import io.swarm4j.agent.internal.CopyFacts.Doubt;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.store.State;
 import java.util.Collections;
 import java.util.Comparator;
@@ -85,7 +86,31 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
                 .toList();
     boolean agesUnknown =
         ranked.stream().allMatch(copy -> VolumeCopies.of(state, copy).since() == 0);
-    return agesUnknown ? ranked.subList(0, 1) : ranked;
+    return agesUnknown || (current.size() == ranked.size() && areSeparate(state, ranked))
+        ? ranked.subList(0, 1)
+        : ranked;
+  }
+
+  /**
+   * Checks whether copies hold separate data under one name, rather than versions of the same data.
+   * That is so if each has a writer that still exists, or if the slots of one job have written to
+   * all of them.
+   */
+  private static boolean areSeparate(State state, List<Volume> copies) {
+    List<List<String>> writers =
+        copies.stream()
+            .map(
+                copy ->
+                    copy.claims().stream()
+                        .filter(VolumeCopies.of(state, copy)::isWriter)
+                        .map(Claim::service)
+                        .distinct()
+                        .toList())
+            .toList();
+    State scope = state.in(copies.get(0).scope());
+    return writers.stream()
+            .allMatch(names -> names.stream().anyMatch(name -> scope.serviceNamed(name) != null))
+        || writers.stream().allMatch(names -> names.size() == 1 && names.equals(writers.get(0)));
   }
 
   /** Returns the written copies of a slot with another number, unless several slots have copies. */

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,6 +104,16 @@ public final class VolumeRecovery {
     VolumeCopies.update(tx, copy, facts -> facts.withWrittenAfter(LostRevisions.of(tx).gaps()));
   }
 
+  /**
+   * Checks whether a task's copy is known to be outdated, and the current one may yet be reported.
+   */
+  public static boolean awaitsNewerCopy(State state, Task task) {
+    return LostRevisions.of(state).awaitsNodes()
+        && StartConditions.checked(state, task).stream()
+            .flatMap(name -> SlotData.of(state, name, false).copies().stream())
+            .anyMatch(copy -> VolumeCopies.of(state, copy).doubts().containsValue(Doubt.OUTDATED));
+  }
+
   private static void keptRunning(Transaction tx, Task task) {
     for (VolumeName name : StartConditions.checked(tx, task)) {
       Volume own = name.isWritten() ? VolumeClaims.own(tx, name) : null;
@@ -162,15 +173,17 @@ public final class VolumeRecovery {
     doubts.putAll(entry.facts().doubts());
     CopyFacts facts = entry.facts().withRecovered(revision).withUsers(users).withDoubts(doubts);
     List<Claim> claims = new ArrayList<>(here.claims());
+    Set<Integer> diverged = new TreeSet<>();
     for (Claim claim : entry.claims()) {
       if (claims.stream().noneMatch(other -> isSame(claim, other))
-          && wins(tx, scope, claim, facts)) {
+          && wins(tx, scope, claim, facts, diverged)) {
         claims.add(claim);
       }
     }
     Volume recovered =
         recorded && claims.equals(here.claims()) ? here : tx.put(here.withClaims(claims));
     VolumeCopies.update(tx, recovered, former -> facts);
+    diverged.forEach(slot -> VolumeCopies.doubt(tx, recovered, slot, Doubt.DIVERGED));
     VolumeCopies.followPolicies(tx, List.of(recovered));
   }
 
@@ -182,8 +195,10 @@ public final class VolumeRecovery {
 
   /**
    * Decides whether a recovered copy gets a claim. If so, takes the claim from the recorded copy.
+   * If the two copies have diverged, adds the slot to {@code diverged}.
    */
-  private static boolean wins(Transaction tx, String scope, Claim claim, CopyFacts mine) {
+  private static boolean wins(
+      Transaction tx, String scope, Claim claim, CopyFacts mine, Set<Integer> diverged) {
     int slot = VolumeCopies.number(claim.slot());
     for (Volume rival : tx.in(scope).volumesClaimed(claim.source(), claim.slot())) {
       Claim recorded =
@@ -200,6 +215,7 @@ public final class VolumeRecovery {
           && !outdated
           && (wasWrittenUnaware(theirs, mine) || wasWrittenUnaware(mine, theirs))) {
         VolumeCopies.doubt(tx, rival, slot, Doubt.DIVERGED);
+        diverged.add(slot);
         return false;
       } else if (!outdated && theirs.recovered() > mine.recovered()) {
         return false;
