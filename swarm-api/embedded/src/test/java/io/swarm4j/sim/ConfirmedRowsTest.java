@@ -9,6 +9,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs {@link DatabaseOperations} with many seeds. Choose them with {@code
@@ -17,6 +19,16 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("slow")
 class ConfirmedRowsTest {
+  /** These seeds restore the swarm at moments that few others reach. */
+  @ParameterizedTest
+  @ValueSource(ints = {399, 523, 897, 1785})
+  void aRestoreDuringAMoveOrAReleaseLosesNoRowInSilence(int seed) {
+    try (DatabaseOperations operations = new DatabaseOperations(seed, 1)) {
+      operations.run();
+      assertThat(operations.rows.flaws).isEmpty();
+    }
+  }
+
   @Test
   @Timeout(3600)
   void everyTaskFindsTheConfirmedRowsOfItsSlot() {

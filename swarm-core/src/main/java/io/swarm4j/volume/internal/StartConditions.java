@@ -62,9 +62,7 @@ final class StartConditions {
   /** Checks whether a task requires data that its node is not known to have. */
   static boolean awaitsDecision(State state, Task task) {
     return VolumeHomes.isRequired(state, task)
-        && checked(state, task).stream()
-            .anyMatch(
-                name -> SlotData.of(state, name, true).obstacle(state, task.nodeId()) != null);
+        && checked(state, task).stream().anyMatch(name -> hold(state, task, name) != null);
   }
 
   private static @Nullable Hold hold(State state, Task task, VolumeName name) {

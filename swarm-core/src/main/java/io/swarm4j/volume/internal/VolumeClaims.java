@@ -401,7 +401,7 @@ public final class VolumeClaims {
     if (((away || doubtful) && !moves)
         || (own != null
             && !atHome
-            && (required || occasion == Occasion.RESUMED)
+            && (required || occasion == Occasion.RESUMED || task.state().isTerminal())
             && isChosenAfter(tx, own, task))) {
       return;
     }

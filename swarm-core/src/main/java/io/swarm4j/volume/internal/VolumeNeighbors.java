@@ -101,7 +101,10 @@ public final class VolumeNeighbors {
                 .toList());
     for (int i = 0; i < group.size(); i++) {
       List<String> data = group.get(i).data();
-      rest.removeIf(slot -> !Collections.disjoint(data, slot.data()) && group.add(slot));
+      List<Slot> next =
+          rest.stream().filter(slot -> !Collections.disjoint(data, slot.data())).toList();
+      group.addAll(next);
+      rest.removeAll(next);
     }
     return group;
   }

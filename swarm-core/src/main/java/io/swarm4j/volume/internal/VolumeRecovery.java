@@ -105,13 +105,21 @@ public final class VolumeRecovery {
   }
 
   /**
-   * Checks whether a task's copy is known to be outdated, and the current one may yet be reported.
+   * Checks whether a task should not be placed until the nodes have reported their volumes after a
+   * restore. That applies if its copy is known to be outdated, or if it requires its data.
    */
   public static boolean awaitsNewerCopy(State state, Task task) {
     return LostRevisions.of(state).awaitsNodes()
         && StartConditions.checked(state, task).stream()
-            .flatMap(name -> SlotData.of(state, name, false).copies().stream())
-            .anyMatch(copy -> VolumeCopies.of(state, copy).doubts().containsValue(Doubt.OUTDATED));
+            .anyMatch(
+                name ->
+                    VolumeHomes.isRequired(state, task)
+                        || SlotData.of(state, name, false).copies().stream()
+                            .anyMatch(
+                                copy ->
+                                    VolumeCopies.of(state, copy)
+                                        .doubts()
+                                        .containsValue(Doubt.OUTDATED)));
   }
 
   private static void keptRunning(Transaction tx, Task task) {
