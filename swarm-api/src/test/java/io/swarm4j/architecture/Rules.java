@@ -201,7 +201,7 @@ final class Rules {
         .resideOutsideOfPackage("io.swarm4j.store.codec")
         .and()
         .haveNameNotMatching(
-            ".*\\.(DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration|WorkerDeclarations|Fingerprint|EntrySize)(\\$.*)?")
+            ".*\\.(Encoded|DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration|WorkerDeclarations|Fingerprint|EntrySize)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(RecordCodec.class)
@@ -277,7 +277,7 @@ final class Rules {
                 "whole"))
         .and(
             onlyCall(
-                "Host|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|ScenarioApplication",
+                "Host|VolumesApi|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|ScenarioApplication",
                 Host.class,
                 "whole"))
         .because("a new caller needs a review, and a row in ScopeWalkTest");

@@ -2,6 +2,7 @@ package io.swarm4j.sim;
 
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.internal.LedgerRuntime;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.ElectionNotice;
@@ -133,8 +134,13 @@ final class MachinePower {
     Loop watchdog = newLoop(machine, "-lease");
     machine.agentLoop = loop;
     machine.watchdog = watchdog;
+    machine.runtime.mount(machine.disk);
     machine.agent =
-        new AgentAssembly(machine.id, machine.address, machine.runtime, UnaryOperator.identity())
+        new AgentAssembly(
+                machine.id,
+                machine.address,
+                new LedgerRuntime(machine.disk.attachedTo(machine.runtime), machine.ledger),
+                UnaryOperator.identity())
             .agent(
                 cluster.options().parts().agentLoop(machine.name, loop),
                 watchdog,

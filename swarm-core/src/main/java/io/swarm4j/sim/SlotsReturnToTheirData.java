@@ -1,8 +1,9 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.model.Mount;
+import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
@@ -14,6 +15,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.volume.internal.SharedStorage;
 import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeCopies;
 import io.swarm4j.volume.internal.VolumeHomes;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * be placed on the node where earlier tasks of its slot left the data, however long ago that was.
  *
  * <p>This invariant keeps its own record of where tasks ran. It reads the swarm's volume objects
- * only to learn when a user has made the swarm forget a volume's location.
+ * only to learn when a user has made the swarm forget a volume's location, or has accepted another
+ * copy. Read-only mounts are left out, because they follow the volume's writer.
  */
 final class SlotsReturnToTheirData implements Invariant {
   /**
@@ -59,11 +62,12 @@ final class SlotsReturnToTheirData implements Invariant {
       return;
     }
     for (Change change : commit.changes()) {
-      if (change.before() instanceof Volume released && change.after() == null) {
-        for (Volume.Claim claim : released.claims()) {
+      if (change.latest() instanceof Volume decided
+          && (change.after() == null || isChosen(commit, decided))) {
+        for (Volume.Claim claim : decided.claims()) {
           places
               .keySet()
-              .removeIf(data -> data.scope().equals(released.scope()) && isOf(data, claim));
+              .removeIf(data -> data.scope().equals(decided.scope()) && isOf(data, claim));
         }
       }
     }
@@ -76,6 +80,12 @@ final class SlotsReturnToTheirData implements Invariant {
         }
       }
     }
+  }
+
+  private static boolean isChosen(Commit commit, Volume volume) {
+    CopyFacts before = VolumeCopies.of(commit.before(), volume);
+    CopyFacts after = VolumeCopies.of(commit.after(), volume);
+    return after.accepted() != before.accepted() || after.recovered() != before.recovered();
   }
 
   private static boolean isOf(Data data, Volume.Claim claim) {
@@ -121,6 +131,7 @@ final class SlotsReturnToTheirData implements Invariant {
   private static boolean runsAlone(State state, Task task) {
     return task.isDesiredAlive()
         && task.state() == TaskState.RUNNING
+        && !(task.status().reason() instanceof Reason.NodeLost)
         && state.in(task.scope()).services().stream()
                 .filter(service -> service.name().equalsIgnoreCase(state.specOf(task).name()))
                 .flatMap(service -> state.tasksIn(service.id(), task.slot()).stream())
@@ -142,7 +153,7 @@ final class SlotsReturnToTheirData implements Invariant {
       return List.of();
     }
     return state.specOf(task).task().container().mounts().stream()
-        .filter(Mount::isLocalData)
+        .filter(mount -> mount.isLocalData() && !mount.readOnly())
         .filter(
             mount ->
                 SharedStorage.isDeclared(state.specOf(task), mount)

@@ -1,0 +1,133 @@
+package io.swarm4j.volume.internal;
+
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Remembers the slots that were created while an older slot of their service waited for its data. A
+ * scale-down removes these slots first, because it would otherwise keep the empty replica that runs
+ * and remove the one with the data. This class is stateless.
+ */
+public final class StopgapSlots {
+  private static final InternalRecords RECORDS =
+      new InternalRecords(StoredRecord.RESERVED + "stopgap-slots");
+
+  private StopgapSlots() {}
+
+  /**
+   * Returns the numbers of a service's stopgap slots. A slot no longer counts once the older data
+   * has been given up, because the slot may then have the only data.
+   */
+  public static Set<Integer> of(State state, ServiceId id) {
+    Set<Integer> stopgaps = stored(state, id);
+    Service service = state.service(id);
+    if (service != null && !stopgaps.isEmpty()) {
+      Instant oldest =
+          state.slotsOf(id).stream()
+              .filter(slot -> !stopgaps.contains(VolumeCopies.number(slot)))
+              .map(slot -> born(state, service, slot))
+              .min(Comparator.naturalOrder())
+              .orElse(Instant.MAX);
+      stopgaps.removeIf(
+          number -> !oldest.isBefore(born(state, service, new SlotKey.Numbered(number))));
+    }
+    return stopgaps;
+  }
+
+  /**
+   * Returns when the oldest data of a slot was first recorded, or the end of time if it has none.
+   */
+  private static Instant born(State state, Service service, SlotKey slot) {
+    return copies(state, service, slot)
+        .map(copy -> VolumeCopies.of(state, copy).born())
+        .min(Comparator.naturalOrder())
+        .orElse(Instant.MAX);
+  }
+
+  private static Stream<Volume> copies(State state, Service service, SlotKey slot) {
+    return VolumeName.of(service.id(), service.spec(), slot).stream()
+        .filter(VolumeName::isWritten)
+        .flatMap(name -> SlotData.of(state, name, true).copies().stream());
+  }
+
+  private static Set<Integer> stored(State state, ServiceId service) {
+    return Stream.ofNullable(RECORDS.get(state, service))
+        .flatMap(String::lines)
+        .map(Integer::valueOf)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Records for each of the slots that a service is about to get whether it is a stopgap. */
+  public static void creating(Transaction tx, Service service, int[] numbers) {
+    if (numbers.length == 0
+        || !VolumeHomes.hasLocalData(service.spec())
+        || !VolumeCopies.areTracked(tx)) {
+      return;
+    }
+    int oldestWaiting =
+        Stream.concat(
+                tx.slotsOf(service.id()).stream(),
+                IntStream.of(numbers).mapToObj(SlotKey.Numbered::new))
+            .filter(slot -> waitsForData(tx, service, slot))
+            .mapToInt(VolumeCopies::number)
+            .min()
+            .orElse(0);
+    Set<Integer> stopgaps = stored(tx, service.id());
+    for (int number : numbers) {
+      if (oldestWaiting > 0
+          && (oldestWaiting < number
+              || VolumeHomes.home(tx, service.id(), new SlotKey.Numbered(number)) == null)) {
+        stopgaps.add(number);
+      } else {
+        stopgaps.remove(number);
+      }
+    }
+    if (stopgaps.isEmpty()) {
+      forget(tx, service.id());
+    } else {
+      RECORDS.put(
+          tx,
+          service.id(),
+          stopgaps.stream().map(String::valueOf).collect(Collectors.joining("\n")));
+    }
+  }
+
+  private static boolean waitsForData(State state, Service service, SlotKey slot) {
+    NodeId id = VolumeHomes.requiredHome(state, service.id(), service.spec(), slot);
+    if (id == null) {
+      return false;
+    }
+    Node home = state.node(id);
+    List<Task> tasks =
+        state.tasksIn(service.id(), slot).stream().filter(Task::isDesiredAlive).toList();
+    return tasks.stream().noneMatch(task -> task.status().isReady())
+        && (home == null
+            || !home.isSchedulable()
+            || tasks.stream()
+                .anyMatch(
+                    task -> TaskWaits.isWaitingForVolume(task) || TaskWaits.isUnschedulable(task))
+            || copies(state, service, slot)
+                .anyMatch(copy -> !VolumeFindings.of(state, copy).isEmpty()));
+  }
+
+  public static void forget(Transaction tx, ServiceId service) {
+    RECORDS.delete(tx, service);
+  }
+}
