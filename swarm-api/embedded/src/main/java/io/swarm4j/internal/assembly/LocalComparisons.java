@@ -1,8 +1,8 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.Diagnosis;
-import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.CallbackExecutor;
 import io.swarm4j.internal.StateComparison;
 import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.time.Loop;
@@ -19,10 +19,11 @@ import java.util.stream.Stream;
  */
 final class LocalComparisons implements AutoCloseable {
   private final Map<String, StateComparison> byName = new ConcurrentSkipListMap<>();
-  private final BlockingWork work;
+  private final CallbackExecutor work;
 
   LocalComparisons(SwarmOptions options, Loop timers) {
-    this.work = new BlockingWork(options.time(), "swarm-" + options.name() + "-digests", timers);
+    this.work =
+        new CallbackExecutor(options.time(), "swarm-" + options.name() + "-digests", timers);
   }
 
   void add(String name, Manager manager) {
