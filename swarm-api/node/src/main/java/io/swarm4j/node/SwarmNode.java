@@ -26,6 +26,7 @@ import io.swarm4j.node.internal.Recovery;
 import io.swarm4j.node.internal.config.AddressSelection;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.config.NodeSettings;
+import io.swarm4j.node.internal.config.StoredLedgers;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.time.Time;
@@ -85,6 +86,7 @@ public final class SwarmNode implements AutoCloseable {
   private volatile boolean wasReady;
 
   SwarmNode(NodeSettings settings, NodeDirectory directory, List<String> seeds) {
+    StoredLedgers.register(this, settings.directory());
     this.configuredSettings = settings;
     this.directory = directory;
     this.operations = new NodeOperations(settings, directory, seeds);

@@ -70,6 +70,18 @@ public final class VolumeLedger implements AutoCloseable {
     }
   }
 
+  /** Reads the ledger in a file, which need not exist, and never writes that file. */
+  public static VolumeLedger copyOf(Path path) {
+    VolumeLedger copy =
+        new VolumeLedger(
+            path,
+            () -> {
+              throw new IllegalStateException("a closed ledger writes nothing");
+            });
+    copy.close();
+    return copy;
+  }
+
   private void setManifest(VolumeManifest latest) {
     manifest = latest;
     entries.clear();

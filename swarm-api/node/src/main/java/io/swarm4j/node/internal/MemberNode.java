@@ -40,6 +40,7 @@ import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.config.NodeDirectory.Memory;
 import io.swarm4j.node.internal.config.NodeSettings;
+import io.swarm4j.node.internal.config.StoredLedgers;
 import io.swarm4j.node.internal.membership.DataPlanes;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.membership.ManagerGroup;
@@ -234,7 +235,7 @@ public final class MemberNode implements AutoCloseable {
               runtime,
               resources.own(
                   new VolumeLedger(
-                      settings.directory().resolve("volume-ledger"),
+                      StoredLedgers.fileIn(settings.directory()),
                       () -> time.newLoop(name + "-ledger"))));
       if (network != null) {
         network.begin(own.credentials().identity().node(), state::view, state.feed());

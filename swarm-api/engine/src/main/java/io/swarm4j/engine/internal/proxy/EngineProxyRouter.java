@@ -95,9 +95,7 @@ public final class EngineProxyRouter implements Outlet {
       return true;
     } else if (describesContainers(path, request) && NetworkNames.of(access).areNeeded()) {
       return true;
-    } else if (first.equals("volumes")
-        && !access.isOutsideSwarm()
-        && concernsClaims(path, request)) {
+    } else if (first.equals("volumes") && concernsClaims(path, request)) {
       return true;
     } else if (access.seat().swarm() == null) {
       return isOfWorker(path, request);
@@ -159,13 +157,13 @@ public final class EngineProxyRouter implements Outlet {
   }
 
   /** Checks whether a request removes or prunes volumes, or asks which volumes are dangling. */
-  private static boolean concernsClaims(List<String> path, Request request) {
+  private boolean concernsClaims(List<String> path, Request request) {
     return switch (request.method()) {
       case "GET" ->
           path.size() == 1
               && FilterJson.read(request.query().get("filters", "")).containsKey("dangling");
       case "POST" -> path.equals(List.of("volumes", "prune"));
-      case "DELETE" -> path.size() == 2;
+      case "DELETE" -> path.size() == 2 && !access.isOutsideSwarm();
       default -> false;
     };
   }

@@ -12,8 +12,10 @@ import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.NodeBackend;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.node.internal.config.StoredLedgers;
 import io.swarm4j.volume.internal.ClaimedVolumes;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +36,12 @@ final class VolumeProtection {
 
     Swarm whole = access.seat().swarm();
     if (access.isOutsideSwarm()) {
-      claimed = volume -> false;
+      // Tasks may wait for this machine to join again under its former name.
+      VolumeLedger former =
+          access.seat() instanceof NodeBackend own
+              ? StoredLedgers.read(own.node())
+              : new VolumeLedger();
+      claimed = volume -> former.manifest() != null && former.protects(volume);
     } else if (isMember(access)
         && whole != null
         && access.isManager()
