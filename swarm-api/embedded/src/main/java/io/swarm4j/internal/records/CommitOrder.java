@@ -212,6 +212,6 @@ public final class CommitOrder {
     return new UnavailableException(
         "the leader has not confirmed this thread's transactions within "
             + RequestContext.TIMEOUT.toSeconds()
-            + " s; check that a majority of the managers is reachable, or make fewer calls at once");
+            + " s; check that a majority of the managers is reachable, make fewer calls at once, or avoid objects that others change all the time");
   }
 }
