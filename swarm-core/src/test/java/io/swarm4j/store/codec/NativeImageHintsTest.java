@@ -3,9 +3,14 @@ package io.swarm4j.store.codec;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.swarm4j.agent.internal.VolumeLedger;
+import io.swarm4j.agent.internal.VolumeNeeds;
+import io.swarm4j.agent.internal.VolumeReport;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.history.Chunk;
+import io.swarm4j.store.internal.LostRevisions;
+import io.swarm4j.volume.internal.VolumeProbes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +36,11 @@ class NativeImageHintsTest {
             LogEntry.class,
             StoreObject.class,
             Chunk.class,
+            LostRevisions.class,
+            VolumeProbes.Question.class,
+            VolumeLedger.Stored.class,
+            VolumeNeeds.class,
+            VolumeReport.class,
             Class.forName("io.swarm4j.store.history.Steps"))) {
       factory.codec(stored, "a test");
     }
