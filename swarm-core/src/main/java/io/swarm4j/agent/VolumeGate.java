@@ -144,7 +144,7 @@ final class VolumeGate {
     if (run.container() instanceof VolumeUser user && !local.containsKey(need.name())) {
       ask(
           () ->
-              user.isLocal(need.name())
+              user.isLocal(need.name(), hold.homes())
                   .thenApplyAsync(
                       answer -> {
                         local.put(need.name(), answer);

@@ -17,6 +17,7 @@ import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
@@ -473,7 +474,7 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
   }
 
   @Override
-  public CompletionStage<Boolean> isLocal(String volume) {
+  public CompletionStage<Boolean> isLocal(String volume, List<NodeId> homes) {
     return CompletableFuture.completedFuture(runtime.hasDisk());
   }
 }

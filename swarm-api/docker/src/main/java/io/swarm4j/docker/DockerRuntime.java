@@ -27,6 +27,7 @@ import io.swarm4j.docker.internal.server.EngineAudit;
 import io.swarm4j.docker.internal.server.EngineVolumes;
 import io.swarm4j.docker.internal.server.ManagedContainers;
 import io.swarm4j.docker.internal.server.NodeClaim;
+import io.swarm4j.docker.internal.server.NodeEngines;
 import io.swarm4j.docker.internal.server.OwnedContainers;
 import io.swarm4j.docker.internal.server.ServerTools;
 import io.swarm4j.docker.internal.server.SocketMounts;
@@ -328,6 +329,7 @@ public final class DockerRuntime implements Runtime {
   @Override
   public void identify(NodeId node) {
     server.owned().identify(node);
+    NodeEngines.add(node, engine);
   }
 
   /**
@@ -409,6 +411,7 @@ public final class DockerRuntime implements Runtime {
    * Closes this runtime, and runs {@code last} before other nodes can take its place on the host.
    */
   void close(Runnable last) {
+    NodeEngines.remove(engine);
     if (!managed.shut()) {
       last.run();
       return;

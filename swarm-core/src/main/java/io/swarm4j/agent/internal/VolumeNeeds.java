@@ -1,5 +1,6 @@
 package io.swarm4j.agent.internal;
 
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +28,14 @@ public record VolumeNeeds(boolean required, List<Need> volumes) {
    *
    * @param message the reason and the remedies
    * @param seen whether a node has listed the volume, which shows that the mount has an effect
+   * @param homes the nodes with an intact copy, if the task waits only because it may get the wrong
+   *     copy
    */
-  public record Hold(String message, boolean seen) {}
+  public record Hold(String message, boolean seen, List<NodeId> homes) {
+    public Hold(String message, boolean seen) {
+      this(message, seen, List.of());
+    }
+  }
 
   /** Returns the remedies for a task that waits for a decision about a volume. */
   public static String remedies(String scope, String volume) {

@@ -1,5 +1,7 @@
 package io.swarm4j.agent.internal;
 
+import io.swarm4j.model.NodeId;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -9,8 +11,11 @@ public interface VolumeUser {
   /**
    * Checks whether the volume of a mount is or would be only on this node. The stage fails if that
    * is unknown.
+   *
+   * @param homes the nodes that have a copy. An existing volume is not local if this node shares
+   *     its storage with all of them
    */
-  default CompletionStage<Boolean> isLocal(String volume) {
+  default CompletionStage<Boolean> isLocal(String volume, List<NodeId> homes) {
     return CompletableFuture.completedFuture(true);
   }
 

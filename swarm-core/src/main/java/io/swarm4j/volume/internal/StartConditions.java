@@ -4,6 +4,7 @@ import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeNeeds.Hold;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
@@ -88,7 +89,23 @@ final class StartConditions {
         data.copies().size() == 1 && !best.home().equals(task.nodeId())
             ? "copy the task's volumes to one node and run swarm4j volume accept, mount them in separate services, or start without the data with the label swarm4j.moves.local-data=prefers"
             : VolumeNeeds.remedies(task.scope(), best.qualifiedName());
-    return new Hold(obstacle + "; " + remedies, seen);
+    return new Hold(obstacle + "; " + remedies, seen, intactHomes(state, best));
+  }
+
+  /** Returns the homes of all copies of a volume, or none if a copy has lost its data. */
+  private static List<NodeId> intactHomes(State state, Volume volume) {
+    List<Volume> copies =
+        state.in(volume.scope()).volumes().stream()
+            .filter(copy -> copy.name().equals(volume.name()))
+            .toList();
+    boolean lost =
+        copies.stream()
+            .map(copy -> VolumeCopies.of(state, copy).presence())
+            .anyMatch(
+                presence ->
+                    presence == CopyFacts.Presence.MISSING
+                        || presence == CopyFacts.Presence.REPLACED);
+    return lost ? List.of() : copies.stream().map(Volume::home).sorted().toList();
   }
 
   /**

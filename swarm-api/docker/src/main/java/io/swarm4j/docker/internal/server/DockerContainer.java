@@ -37,6 +37,7 @@ import io.swarm4j.docker.internal.server.ContainerLifecycle.Progress;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.TaskId;
@@ -923,13 +924,14 @@ final class DockerContainer extends EngineTask
   }
 
   @Override
-  public CompletionStage<Boolean> isLocal(String volume) {
+  public CompletionStage<Boolean> isLocal(String volume, List<NodeId> homes) {
     return tools
         .work()
         .call(
             () -> {
               try {
-                return fence.isLocal(ContainerMounts.nameAtEngine(requireContext(), volume));
+                return fence.isLocal(ContainerMounts.nameAtEngine(requireContext(), volume))
+                    && !NodeEngines.areShared(server.owned().node(), tools.engine(), homes);
               } catch (NotFoundException absent) {
                 return true;
               }
