@@ -22,8 +22,9 @@ import java.util.Set;
  * Writes the task statuses that nodes report to the store.
  *
  * <p>A report is ignored if the task belongs to another node, has already terminated, or would move
- * back to an earlier state. Nodes can therefore repeat reports safely. This class is stateless and
- * runs on the leader's loop.
+ * back to an earlier state. Nodes can therefore repeat reports safely. Progress of a task that is
+ * not assigned yet is ignored too. Such a report dates from before a restore, and its node is about
+ * to stop the task. This class is stateless and runs on the leader's loop.
  */
 final class StatusMerge {
   /** The first feature level at which agents redact the error texts that they report. */
@@ -66,6 +67,7 @@ final class StatusMerge {
     if (task == null
         || !node.equals(task.nodeId())
         || reported.state().isBefore(task.state())
+        || (task.state().isBefore(TaskState.ASSIGNED) && !reported.state().isTerminal())
         || (task.state().isTerminal() && !reopensSlot(tx, task, reported))) {
       return;
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConfirmedRowsTest {
   /** These seeds restore the swarm at moments that few others reach. */
   @ParameterizedTest
-  @ValueSource(ints = {399, 523, 897, 1785})
+  @ValueSource(ints = {399, 523, 897, 1053, 1785})
   void aRestoreDuringAMoveOrAReleaseLosesNoRowInSilence(int seed) {
     try (DatabaseOperations operations = new DatabaseOperations(seed, 1)) {
       operations.run();
