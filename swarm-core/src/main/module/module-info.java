@@ -63,6 +63,7 @@ module io.swarm4j.core {
       io.swarm4j.node,
       io.swarm4j.scheduler;
   exports io.swarm4j.orchestrator.internal to
+      io.swarm4j,
       io.swarm4j.node,
       io.swarm4j.scheduler;
   exports io.swarm4j.security.internal to

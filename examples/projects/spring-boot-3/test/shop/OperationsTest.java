@@ -135,4 +135,23 @@ class OperationsTest {
     assertThat(send("/report/retry", "{\"run\":\"last\"}")).startsWith("400");
     assertThat(send("/charge/start", "{}")).startsWith("400").contains("amount");
   }
+
+  @Test
+  void theEndpointListsRetriesAndDiscardsEnqueuedRequests() throws Exception {
+    start(EXPOSED, "management.endpoint.swarmworkers.access=unrestricted");
+    swarm.workers().pause("charge");
+    String first = swarm.jobs().enqueue("charge", Map.of("amount", "q z"), null, "a key").get();
+    String second = swarm.jobs().enqueue("charge", Map.of("amount", "7"));
+    String body = "{\"request\":\"" + first + "\"}";
+
+    assertThat(send("", null)).contains("\"waiting\":2", "the worker is paused");
+    String page = send("/charge/requests?state=waiting&limit=1", null);
+    assertThat(page).contains(first).doesNotContain(second, "q z", "a key", "warning");
+    String next = page.replaceAll(".*\"next\":\"([^\"]*).*", "$1");
+    assertThat(send("/charge/requests?after=" + next, null)).contains(second).doesNotContain(first);
+    assertThat(send("/charge/requests?state=lost", null)).startsWith("400").contains("failed");
+    assertThat(send("/charge/retry", body)).startsWith("409").contains("needs no retry");
+    assertThat(send("/charge/discard", body)).startsWith("200");
+    assertThat(send("/charge/discard", body)).startsWith("404");
+  }
 }

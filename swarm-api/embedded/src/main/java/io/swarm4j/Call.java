@@ -64,7 +64,8 @@ public interface Call extends Lease {
   }
 
   /**
-   * {@return the time for which the run was scheduled, or empty if the run was started on request}
+   * {@return the time for which the run was scheduled, or empty if the run was started on request
+   * or enqueued}
    */
   Optional<Instant> due();
 

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Starts, awaits and cancels the runs of jobs. A job is a service whose tasks run to completion.
- * Obtain an instance from {@link Swarm#jobs()}.
+ * Starts, enqueues, awaits and cancels the runs of jobs. A job is a service whose tasks run to
+ * completion. Obtain an instance from {@link Swarm#jobs()}.
  *
  * <pre>{@code
  * JobPolicy policy =
@@ -29,9 +30,9 @@ import java.util.concurrent.CompletionStage;
  * service's mode makes it a job, and its {@link io.swarm4j.model.JobPolicy} determines when it
  * runs.
  *
- * <p>All methods throw {@link io.swarm4j.model.NotFoundException} if there is no such service, and
- * {@link io.swarm4j.model.InvalidSpecException} if the service is not a job. Implementations are
- * thread-safe. See {@code docs/jobs.md} in the manual.
+ * <p>The methods that start or read runs throw {@link io.swarm4j.model.NotFoundException} if there
+ * is no such service, and {@link io.swarm4j.model.InvalidSpecException} if the service is not a
+ * job. Implementations are thread-safe. See {@code docs/jobs.md} in the manual.
  */
 public interface Jobs {
 
@@ -184,4 +185,162 @@ public interface Jobs {
    */
   @CheckReturnValue
   CompletionStage<JobRun> awaitAsync(String job, int iteration, Duration timeout);
+
+  /**
+   * Stores a request to run a job, and returns when the request is committed. The run starts when
+   * the job has room for it, even if this process has ended by then. A failed run is retried. You
+   * can call this method on any manager. See {@code docs/job-queues.md} in the manual.
+   *
+   * @param job the name of the job
+   * @param parameters the parameters of the run, by name; they may total 4 KiB and are not expanded
+   *     as templates
+   * @return the id of the request, which is also the {@link Call#key} of all its attempts
+   * @throws io.swarm4j.model.InvalidSpecException if the parameters are unknown, missing or too
+   *     large, or if the scope's quota is exceeded
+   * @throws io.swarm4j.model.ConflictException if the queue or the manager's memory is full, or if
+   *     some nodes need an upgrade
+   * @throws io.swarm4j.model.UnavailableException if no leader has confirmed the request, which may
+   *     still have been stored
+   * @since 0.10.0
+   */
+  default String enqueue(String job, Map<String, String> parameters) {
+    return enqueue(job, parameters, null, null).orElseThrow();
+  }
+
+  /**
+   * Stores a request with a due time, a key or both. See {@link #enqueue(String, Map)} for the
+   * details and the possible failures.
+   *
+   * @param job the name of the job
+   * @param parameters the parameters of the run, by name; they may total 4 KiB and are not expanded
+   *     as templates
+   * @param due the earliest time at which the run starts, or null to start it as soon as possible
+   * @param key 1 to 255 characters that identify the request within its scope and job, or null for
+   *     no key
+   * @return the id of the new request, or empty if nothing was added because a waiting or running
+   *     request has the key
+   * @since 0.10.0
+   */
+  default Optional<String> enqueue(
+      String job, Map<String, String> parameters, @Nullable Instant due, @Nullable String key) {
+    throw new UnsupportedOperationException("enqueue");
+  }
+
+  /**
+   * Stores a request to run a job asynchronously. See {@link #enqueue(String, Map)} for the details
+   * and the possible failures.
+   *
+   * @param job the name of the job
+   * @param parameters the parameters of the run, by name; they may total 4 KiB and are not expanded
+   *     as templates
+   * @return a stage that completes with the id of the request
+   * @since 0.10.0
+   */
+  default CompletionStage<String> enqueueAsync(String job, Map<String, String> parameters) {
+    throw new UnsupportedOperationException("enqueueAsync");
+  }
+
+  /**
+   * Stores a request with a due time, a key or both asynchronously. See {@link #enqueue(String,
+   * Map)} for the details and the possible failures.
+   *
+   * @param job the name of the job
+   * @param parameters the parameters of the run, by name; they may total 4 KiB and are not expanded
+   *     as templates
+   * @param due the earliest time at which the run starts, or null to start it as soon as possible
+   * @param key 1 to 255 characters that identify the request within its scope and job, or null for
+   *     no key
+   * @return a stage that completes with the id of the new request, or with an empty value if a
+   *     waiting or running request has the key
+   * @since 0.10.0
+   */
+  default CompletionStage<Optional<String>> enqueueAsync(
+      String job, Map<String, String> parameters, @Nullable Instant due, @Nullable String key) {
+    throw new UnsupportedOperationException("enqueueAsync");
+  }
+
+  /**
+   * Removes the waiting request that has a key. A running or failed request is not changed.
+   *
+   * @param job the name of the job
+   * @param key the key with which the request was enqueued
+   * @return whether a waiting request had the key
+   * @throws io.swarm4j.model.NotFoundException if neither the job nor any request for it exists
+   * @since 0.10.0
+   */
+  default boolean cancelRequest(String job, String key) {
+    throw new UnsupportedOperationException("cancelRequest");
+  }
+
+  /**
+   * Changes the due time of the waiting request that has a key. A running or failed request is not
+   * changed.
+   *
+   * @param job the name of the job
+   * @param key the key with which the request was enqueued
+   * @param due the earliest time at which the request's next attempt starts
+   * @return whether a waiting request had the key
+   * @throws io.swarm4j.model.NotFoundException if neither the job nor any request for it exists
+   * @since 0.10.0
+   */
+  default boolean rescheduleRequest(String job, String key, Instant due) {
+    throw new UnsupportedOperationException("rescheduleRequest");
+  }
+
+  /**
+   * Makes a failed request due again, with its former id and all its attempts.
+   *
+   * @param job the name of the job
+   * @param id the id of the request
+   * @throws io.swarm4j.model.NotFoundException if the job has no such request
+   * @throws io.swarm4j.model.ConflictException if the request has not failed, or if another request
+   *     holds its key
+   * @since 0.10.0
+   */
+  default void retryRequest(String job, String id) {
+    throw new UnsupportedOperationException("retryRequest");
+  }
+
+  /**
+   * Removes a waiting or failed request.
+   *
+   * @param job the name of the job
+   * @param id the id of the request
+   * @throws io.swarm4j.model.NotFoundException if the job has no such request
+   * @throws io.swarm4j.model.ConflictException if the request is running
+   * @since 0.10.0
+   */
+  default void discardRequest(String job, String id) {
+    throw new UnsupportedOperationException("discardRequest");
+  }
+
+  /**
+   * Returns a summary for each job of this scope that has requests, even if the job is no longer
+   * declared.
+   *
+   * @return the summaries, sorted by the names of the jobs
+   * @since 0.10.0
+   */
+  default List<JobQueue> queues() {
+    throw new UnsupportedOperationException("queues");
+  }
+
+  /**
+   * Returns one page of a job's requests. The running requests come first, then those without a due
+   * time, then those with one, and finally the failed requests. A request that changes between two
+   * pages can be missed or listed twice.
+   *
+   * @param job the name of the job
+   * @param state the state of the wanted requests, or null for all
+   * @param after the {@link JobRequest#cursor} of the previous page's last request, or null for the
+   *     first page
+   * @param limit the size of a page, from 1 to 1,000
+   * @return the requests, which are fewer than {@code limit} on the last page
+   * @throws io.swarm4j.model.NotFoundException if neither the job nor any request for it exists
+   * @since 0.10.0
+   */
+  default List<JobRequest> requests(
+      String job, JobRequest.@Nullable State state, @Nullable String after, int limit) {
+    throw new UnsupportedOperationException("requests");
+  }
 }

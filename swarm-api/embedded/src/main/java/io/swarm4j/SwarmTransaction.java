@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A set of reads and writes that take effect together or not at all. {@link Swarm#transact} passes
@@ -176,6 +177,36 @@ public interface SwarmTransaction {
    * @return the number of the run
    */
   int run(String job, Map<String, String> parameters);
+
+  /**
+   * Stores a request to run a job, as {@link Jobs#enqueue(String, Map)} does.
+   *
+   * @param job the name of the job
+   * @param parameters the parameters of the run, by name; they may total 4 KiB and are not expanded
+   *     as templates
+   * @since 0.10.0
+   */
+  default void enqueue(String job, Map<String, String> parameters) {
+    enqueue(job, parameters, null, null);
+  }
+
+  /**
+   * Stores a request with a due time, a key or both. Checking the key counts as a read of this
+   * transaction.
+   *
+   * @param job the name of the job
+   * @param parameters the parameters of the run, by name; they may total 4 KiB and are not expanded
+   *     as templates
+   * @param due the earliest time at which the run starts, or null to start it as soon as possible
+   * @param key 1 to 255 characters that identify the request within its scope and job, or null for
+   *     no key
+   * @return false if nothing is added because a waiting or running request has the key
+   * @since 0.10.0
+   */
+  default boolean enqueue(
+      String job, Map<String, String> parameters, @Nullable Instant due, @Nullable String key) {
+    throw new UnsupportedOperationException("enqueue");
+  }
 
   /**
    * Creates a scope, or replaces the quota of an existing scope.

@@ -1,6 +1,7 @@
 package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.JobPolicy;
@@ -117,7 +118,13 @@ class CallQueueTest {
   void aCallLeavesTheQueueWhenItsSwarmCloses() {
     var call = call(follower, "closed", LONG);
 
-    follower.close();
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      follower.close();
+      assertThat(log.warnings())
+          .singleElement()
+          .asString()
+          .contains("dropped 1 waiting call", "enqueue");
+    }
 
     assertThat(call).isCompletedExceptionally();
     assertThat(drain()).containsExactly("first");
@@ -208,5 +215,55 @@ class CallQueueTest {
 
     assertThat(drain()).containsExactly("first", "a");
     assertThat(leader.view().cluster().featureLevel()).isEqualTo(4);
+  }
+
+  @Test
+  void aLaggingFollowerLearnsThatAKeyIsTaken() {
+    leader.jobs().enqueue("work", Map.of("who", "a"), null, "k");
+
+    assertThat(follower.jobs().enqueue("work", Map.of("who", "b"), null, "k")).isEmpty();
+    assertThat(drain()).containsExactly("first", "a");
+  }
+
+  @Test
+  void aLaggingFollowerEnqueuesNothingForARemovedJob() {
+    leader.services().remove("work");
+
+    assertThatThrownBy(() -> follower.jobs().enqueue("work", Map.of("who", "a")))
+        .hasMessageContaining("not found");
+    assertThat(leader.jobs().queues()).isEmpty();
+  }
+
+  @Test
+  void aRemovalAtALaggingFollowerRemovesTheRequestsThatItHasNotSeen() {
+    leader.jobs().enqueue("work", Map.of("who", "a"));
+
+    follower.services().remove("work");
+
+    assertThat(leader.jobs().queues()).isEmpty();
+  }
+
+  @Test
+  void asynchronousRequestsOfOneThreadKeepTheirOrderAtAFollower() {
+    List.of("a", "b", "c", "d")
+        .forEach(who -> follower.jobs().enqueueAsync("work", Map.of("who", who)));
+    time.advance(Duration.ofMinutes(1));
+
+    assertThat(drain()).containsExactly("first", "a", "b", "c", "d");
+  }
+
+  @Test
+  void hooksJudgeEachEnqueuedRequest() {
+    for (Swarm swarm : List.of(leader, follower)) {
+      assertThatThrownBy(
+              () ->
+                  swarm.transact(
+                      "both",
+                      tx ->
+                          List.of("a", "mallory")
+                              .forEach(who -> tx.enqueue("work", Map.of("who", who)))))
+          .hasMessageContaining("mallory may not run it");
+    }
+    assertThat(leader.jobs().queues()).isEmpty();
   }
 }

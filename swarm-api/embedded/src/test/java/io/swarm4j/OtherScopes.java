@@ -14,6 +14,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.View;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,11 @@ final class OtherScopes {
       scope
           .services()
           .create(ServiceSpec.of(MARK, MARK).withMode(new ServiceMode.ReplicatedJob(1, 1)));
+      marks.add(
+          scope
+              .jobs()
+              .enqueue(MARK, Map.of(), sim.time.now().plus(Duration.ofDays(999)), MARK)
+              .orElseThrow());
     }
     sim.pass(SimSwarm.LONG);
     keys.addAll(List.of(MARK, "hidden_db", "hidden_db.1", "hidden_default", "hidden@1"));

@@ -67,6 +67,8 @@ class ScopeWalkTest {
     confined(Services.class, "connect usage");
     confined(Tasks.class, "usage");
     confined(Jobs.class, "await call cancel next result run runs");
+    confined(Jobs.class, "enqueue queues requests");
+    confined(Jobs.class, "cancelRequest discardRequest rescheduleRequest retryRequest");
     confined(Stacks.class, "await awaitConverged deploy deployText list logs remove services");
     confined(Stacks.class, "tasks warnings");
     confined(Networks.class, "addPool create get holders list remove usage");

@@ -81,7 +81,8 @@ final class WalkArguments {
     Class<?>[] types = method.getParameterTypes();
     Object[] values = new Object[types.length];
     for (int i = 0; i < types.length; i++) {
-      values[i] = of(types[i], i == 0, method);
+      boolean isCursor = method.getName().equals("requests") && i == 2;
+      values[i] = isCursor ? null : of(types[i], i == 0, method);
     }
     return values;
   }
@@ -130,6 +131,7 @@ final class WalkArguments {
             ComposeOptions.of(name),
             ClusterSpec.DEFAULT,
             Stacks.Leftovers.PRUNE,
+            JobRequest.State.WAITING,
             Path.of("missing.yml"),
             Duration.ofSeconds(2),
             LogQuery.ALL,

@@ -363,4 +363,65 @@ class WorkerDeploymentTest {
     assertThat(waiting).isCompleted();
     assertThat(swarm.workers().get("charge").runs().get(0).member()).isEqualTo("m2");
   }
+
+  @Test
+  void requestsOutlastAPauseAndBuildsThatLackTheirJobOrTheirParameters() {
+    start(1, charge(OLD_CALL));
+    swarm.workers().pause("charge");
+    setLevel(9);
+    swarm.jobs().enqueue("charge", OLD_CALL);
+    assertThat(level()).isEqualTo(10);
+    assertThat(swarm.jobs().queues().get(0).problem()).contains("paused");
+
+    deploy(report("1.1", "0 0 * * *"));
+    assertThat(swarm.jobs().queues().get(0).problem()).contains("no longer declared");
+    deploy(charge(NEW_CALL));
+    swarm.workers().resume("charge");
+    swarm.jobs().enqueue("charge", NEW_CALL);
+    sim.pass(SETTLE);
+    assertThat(swarm.jobs().requests("charge", null, null, 10))
+        .singleElement()
+        .extracting(JobRequest::problem)
+        .asString()
+        .contains("[amount]");
+
+    deploy("m1", charge(OLD_CALL));
+    assertThat(swarm.jobs().queues()).isEmpty();
+    assertThat(swarm.jobs().runs("charge"))
+        .extracting(JobRun::state)
+        .containsExactly(JobRun.State.COMPLETED, JobRun.State.COMPLETED);
+  }
+
+  @Test
+  void requestsWhoseOnlyMemberIsLostGiveUpTheirPlaces() {
+    start(1, charge(OLD_CALL));
+    deploy("m3", charge(NEW_CALL));
+    for (int i = 0; i < 20; i++) {
+      swarm.jobs().enqueue("charge", NEW_CALL);
+    }
+    swarm.jobs().enqueue("charge", OLD_CALL);
+
+    sim.cluster().powerOff("m3", false);
+    sim.pass(SETTLE.multipliedBy(2));
+    assertThat(swarm.jobs().requests("charge", null, null, 100))
+        .hasSize(20)
+        .allMatch(
+            request -> request.state() == JobRequest.State.WAITING && request.failures() == 0);
+
+    powerOn("m3", charge(NEW_CALL));
+    sim.pass(SETTLE);
+    assertThat(swarm.jobs().queues()).isEmpty();
+  }
+
+  @Test
+  void theFirstRequestNamesTheMembersThatKeepTheLevelFromRising() {
+    start(1, charge(OLD_CALL));
+    setLevel(9);
+    sim.cluster().powerOff("m3", false);
+    sim.pass(SETTLE);
+
+    assertThatThrownBy(() -> swarm.jobs().enqueue("charge", OLD_CALL))
+        .hasMessageContainingAll("feature level 10", "m3");
+    assertThat(level()).isEqualTo(9);
+  }
 }

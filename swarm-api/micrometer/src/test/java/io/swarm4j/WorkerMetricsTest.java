@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -191,6 +192,35 @@ class WorkerMetricsTest {
       assertThat(registry.get("swarm.schedule.lag").gauge().value()).isZero();
       assertThat(registry.get("swarm.tasks.wanted").tag("service", "billing").gauge().value())
           .isZero();
+    }
+  }
+
+  private double queue(SimpleMeterRegistry in, String gauge) {
+    return in.get("swarm.queue." + gauge).tag("service", "Mail").gauge().value();
+  }
+
+  @Test
+  void aQueueKeepsItsGaugesWhenItsJobIsNoLongerDeclared() {
+    try (SimulatedSwarm sim = start(Workers.builder().job("Mail", List.of(), call -> ""));
+        SwarmMetrics metrics = new SwarmMetrics(sim.swarm())) {
+      metrics.bindTo(registry);
+      sim.pass(Duration.ofMinutes(1));
+      sim.swarm().jobs().enqueue("mail", Map.of());
+      sim.swarm().jobs().cancel("mail", 1);
+      sim.swarm().workers().pause("mail");
+      sim.swarm().jobs().enqueue("mail", Map.of());
+      sim.pass(Duration.ofMinutes(1));
+      assertThat(Stream.of("waiting", "failed", "blocked").map(name -> queue(registry, name)))
+          .containsExactly(1.0, 1.0, 0.0);
+      assertThat(queue(registry, "lag")).isBetween(60.0, 61.0);
+
+      var runtime = sim.cluster().runtime("m1");
+      runtime.describeAs(runtime.describe().withDeclared(List.of()));
+      sim.pass(Duration.ofMinutes(1));
+      SimpleMeterRegistry afterRestart = new SimpleMeterRegistry();
+      metrics.bindTo(afterRestart);
+      assertThat(List.of(queue(registry, "blocked"), queue(afterRestart, "blocked")))
+          .containsOnly(1.0);
     }
   }
 }

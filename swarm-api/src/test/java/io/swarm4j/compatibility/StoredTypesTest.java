@@ -10,6 +10,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.history.Chunk;
 import io.swarm4j.store.internal.LostRevisions;
+import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.volume.internal.VolumeProbes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,6 +58,7 @@ class StoredTypesTest {
     roots.put("history.chunk", Chunk.class);
     roots.put("log", LogEntry.class);
     roots.put("record.lost-revisions", LostRevisions.class);
+    roots.put("record.queued-request", QueuedRequest.class);
     roots.put("record.volume-probe", VolumeProbes.Question.class);
     roots.put("volume.ledger", VolumeLedger.Stored.class);
     roots.put("volume.needs", VolumeNeeds.class);

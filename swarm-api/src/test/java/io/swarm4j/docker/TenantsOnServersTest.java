@@ -11,12 +11,17 @@ import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.JobPolicy;
+import io.swarm4j.model.JobRun;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeRole;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.node.SwarmNode;
+import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.DockerCli.Said;
 import io.swarm4j.testing.DockerHosts;
@@ -29,6 +34,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -195,6 +202,8 @@ class TenantsOnServersTest {
         reachesNoOthers(globex, acme, router, ofNodes);
         aServiceWithoutANetworkIsApartToo(acme, globex, router);
 
+        worksOffItsQueue(acme.scope());
+
         Said refused = globex.docker("", "service scale -d shop_db=4");
         assertThat(refused.exit()).isNotZero();
         assertThat(refused.err())
@@ -321,5 +330,40 @@ class TenantsOnServersTest {
     assertThat(tenant.docker("", "inspect alone " + alone.id()).ok()).contains("Addresses");
     assertThat(tenant.in(alone, reached(HOSTS.all().stream().map(Host::address)))).isEmpty();
     assertThat(tenant.docker("", "network rm default").err()).contains("in use");
+  }
+
+  private void worksOffItsQueue(Swarm tenant) {
+    swarm.scopes().update(tenant.scope(), ScopeQuota.NONE.with(ScopeQuota.Resource.TASKS, 6));
+    ServiceSpec build =
+        ServiceSpec.of("build", BASE)
+            .withMode(new ServiceMode.ReplicatedJob(1, 1))
+            .withJob(
+                JobPolicy.builder()
+                    .onRequest(true)
+                    .required(Set.of("REF"))
+                    .concurrentRuns(2)
+                    .keepRuns(20)
+                    .build());
+    // The parameter has 12 characters only if it has stayed literal.
+    List<String> check = List.of("sh", "-c", "test ${#REF} = 12 && test -n \"$SWARM_JOB_KEY\"");
+    tenant
+        .services()
+        .create(
+            build.withTask(
+                build.task().withContainer(build.task().container().withCommand(check))));
+
+    List<String> ids =
+        Stream.generate(() -> tenant.jobs().enqueue("build", Map.of("REF", "{{.Task.ID}}")))
+            .limit(20)
+            .toList();
+
+    assertThat(tenant.jobs().queues()).allMatch(queue -> queue.running() <= 2);
+    assertThat(tenant.await(view -> RequestTable.of(view, tenant.scope()).count() == 0, LONG))
+        .as(() -> tenant.jobs().queues().toString())
+        .isTrue();
+    assertThat(tenant.jobs().runs("build"))
+        .allMatch(run -> run.state() == JobRun.State.COMPLETED)
+        .map(run -> run.parameters().get("SWARM_JOB_KEY"))
+        .containsExactlyInAnyOrderElementsOf(ids);
   }
 }

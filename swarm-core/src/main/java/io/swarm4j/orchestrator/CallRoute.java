@@ -61,6 +61,11 @@ record CallRoute(boolean restricts, List<Node> nodes) {
     return restricts && nodes.isEmpty();
   }
 
+  /** Checks whether the worker's only nodes that take tasks have other parameters than the run. */
+  boolean isUnavailable() {
+    return restricts && nodes.stream().noneMatch(Node::isSchedulable);
+  }
+
   /**
    * Returns the node for a new task, or null if the scheduler may choose. If no node has room, the
    * task waits for one that understands it.

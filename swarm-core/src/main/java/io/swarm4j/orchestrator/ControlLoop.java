@@ -3,6 +3,7 @@ package io.swarm4j.orchestrator;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.orchestrator.internal.DueClock;
 import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Change;
@@ -15,12 +16,14 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.SwarmClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -546,7 +549,8 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
-  private final class LeaderControl implements Control, ClockSteps.Known, Placements.Registry {
+  private final class LeaderControl
+      implements Control, ClockSteps.Known, DueClock, Placements.Registry {
     private final long epoch;
     private @Nullable Stage beginning;
     private @Nullable Placements placements;
@@ -583,6 +587,16 @@ public final class ControlLoop implements AutoCloseable {
     @Override
     public ClockSteps steps() {
       return steps;
+    }
+
+    @Override
+    public Optional<Instant> reached(Transaction tx) {
+      return ClockSteps.bounds(this, tx).map(SwarmClock.Bounds::earliest);
+    }
+
+    @Override
+    public Timer onAdvance(Consumer<Transaction> work) {
+      return ClockSteps.onAdvance(this, work);
     }
 
     @Override

@@ -86,6 +86,7 @@ public final class JobScheduler implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
       if (change.after() instanceof Service after && after.spec().mode().isJob()) {
+        forgetDeadlinesOfEndedRuns(tx, after);
         Service present = tx.service(after.id());
         if (present != null) {
           boolean anew = change.before() instanceof Service was && hasScheduleChanged(was, after);
@@ -222,7 +223,9 @@ public final class JobScheduler implements Reconciler {
   /** Starts the oldest queued run of a job, if the job's concurrency limit now allows it. */
   private static Service startQueuedRun(Transaction tx, Service service) {
     JobStatus status = JobWrites.status(tx, service);
-    if (status.waiting().isEmpty() || !JobWrites.mayStart(service)) {
+    if (status.waiting().isEmpty()
+        || !JobWrites.mayStart(service)
+        || JobWrites.awaitsEnqueuedRun(service)) {
       return service;
     }
     Instant first = status.waiting().get(0);
@@ -306,14 +309,15 @@ public final class JobScheduler implements Reconciler {
 
   private static Service run(
       Transaction tx, Service service, JobSchedule schedule, Instant due, boolean onTime) {
-    if (JobWrites.mayStart(service)) {
+    boolean behindRequest = JobWrites.awaitsEnqueuedRun(service);
+    if (JobWrites.mayStart(service) && !behindRequest) {
       return JobWrites.start(tx, service, due, Map.of());
     }
     boolean queues = schedule.concurrency() == Concurrency.QUEUE;
-    if (onTime && !queues) {
+    JobStatus status = JobWrites.status(tx, service);
+    if (onTime && !queues && !(behindRequest && status.waiting().isEmpty())) {
       return JobWrites.skip(tx, service, due, "another run of the job was still active");
     }
-    JobStatus status = JobWrites.status(tx, service);
     if (queues && status.waiting().size() >= MAX_MISSED) {
       return JobWrites.skip(
           tx, service, due, MAX_MISSED + " earlier runs were already queued, which is the maximum");
@@ -330,6 +334,15 @@ public final class JobScheduler implements Reconciler {
       if (policy.deadline() != null && !deadlines.containsKey(key)) {
         Duration left = ClockSteps.remaining(control, run.startedAt(), policy.deadline());
         deadlines.put(key, control.after(left, later -> timeOut(later, key)));
+      }
+    }
+  }
+
+  /** Cancels the timers of ended runs, of which a busy queue would otherwise leave millions. */
+  private void forgetDeadlinesOfEndedRuns(Transaction tx, Service job) {
+    for (JobRun run : JobWrites.status(tx, job).runs()) {
+      if (!deadlines.isEmpty() && !run.isActive() && run.state() != JobRun.State.SKIPPED) {
+        cancel(deadlines.remove(new Deadline(job.id(), run.iteration())));
       }
     }
   }

@@ -85,7 +85,14 @@ final class JobServices {
         continue;
       }
       CallRoute route = CallRoute.of(tx, service, task.slot(), run.iteration());
-      if (route.isImpossible()) {
+      if (JobVariables.isEnqueued(run) && route.isUnavailable()) {
+        return JobWrites.end(
+            tx,
+            service,
+            run,
+            JobRun.State.FAILED,
+            "no available member declares the run's parameters, so its request waits again");
+      } else if (route.isImpossible()) {
         String why =
             "no member declares the job with the parameters "
                 + JobVariables.arguments(run.parameters()).keySet()
@@ -144,6 +151,7 @@ final class JobServices {
         || !service.spec().effectiveJob().runsAtOnce()
         || last == null
         || !last.reachesLaterNodes()
+        || JobVariables.isEnqueued(last)
         || !(last.state() == JobRun.State.COMPLETED || last.state() == JobRun.State.FAILED)) {
       return service;
     }

@@ -9,9 +9,12 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.Interval;
+import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.Epochs;
+import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.volume.internal.StorageClaims;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -44,6 +47,17 @@ public final class JobWrites {
             < Math.max(1, service.spec().effectiveJob().concurrentRuns())
         || concurrency(service) == Concurrency.REPLACE
         || concurrency(service) == Concurrency.ALLOW;
+  }
+
+  /**
+   * Checks whether a due run of the job's schedule must wait for an enqueued run. It neither
+   * replaces that run nor is skipped because of it, so the schedule and the queue both make
+   * progress.
+   */
+  static boolean awaitsEnqueuedRun(Service service) {
+    return service.job() != null
+        && concurrency(service) != Concurrency.ALLOW
+        && service.job().active().stream().anyMatch(JobVariables::isEnqueued);
   }
 
   private static Concurrency concurrency(Service service) {
@@ -125,17 +139,24 @@ public final class JobWrites {
   /**
    * Returns the runs that the job keeps in its history. Finished runs beyond the job's history
    * limit are left out, and their tasks are removed in {@code tx}. A run stays while its parameters
-   * identify storage to which its task may still write.
+   * identify storage to which its task may still write, and until the queue has recorded its
+   * outcome. Enqueued runs do not displace the last run of a schedule.
    */
   private static List<JobRun> kept(Transaction tx, Service service, List<JobRun> runs) {
     JobPolicy policy = service.spec().effectiveJob();
     int limit = policy.keepRuns();
     Set<JobRun> endedLast = policy.concurrentRuns() > 1 ? endedLast(runs, policy) : null;
+    JobRun scheduled =
+        policy.schedule() != null && JobVariables.isEnqueued(runs.get(0))
+            ? Interval.lastRunOfSchedule(runs)
+            : null;
     List<JobRun> kept = new ArrayList<>();
     Set<Integer> forgotten = new HashSet<>();
     for (JobRun run : runs) {
       if (run.isActive()
           || (endedLast == null ? kept.size() < limit : endedLast.contains(run))
+          || run.equals(scheduled)
+          || RequestTable.attemptedBy(tx, service, run) != null
           || StorageClaims.dependOn(tx, service, run)) {
         kept.add(run);
       } else if (run.state() != JobRun.State.SKIPPED) {

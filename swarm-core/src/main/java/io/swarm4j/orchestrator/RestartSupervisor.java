@@ -14,6 +14,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.orchestrator.internal.Placements;
@@ -267,6 +268,12 @@ public final class RestartSupervisor implements Reconciler {
       // Creates no replacement. The stopped task was meant to take over from an older task, which
       // still runs in the slot. That takeover is retried later.
       return null;
+    }
+    if (present.job() != null
+        && RestartHistory.endedByItself(old)
+        && JobVariables.isEnqueued(present.job().run(old.iteration()))) {
+      return null; // The queue retries the request with a new run, so that it holds no place
+                   // meanwhile.
     }
     Service service = ServiceWrites.forSuccessorOf(tx, present, old);
     RestartPolicy policy = service.spec().task().effectiveRestart();

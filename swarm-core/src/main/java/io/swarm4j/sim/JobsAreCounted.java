@@ -15,6 +15,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.volume.internal.StorageClaims;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -161,6 +162,10 @@ final class JobsAreCounted implements Invariant {
         && status.runs().stream()
                 .filter(
                     run -> run.isActive() || !StorageClaims.dependOn(commit.before(), service, run))
+                .filter(
+                    run ->
+                        RequestTable.attemptedBy(commit.before(), service, run) == null
+                            || run.isActive())
                 .count()
             > keep) {
       breach.accept(

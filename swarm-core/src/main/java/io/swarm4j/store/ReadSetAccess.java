@@ -2,6 +2,7 @@ package io.swarm4j.store;
 
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.store.internal.StoredKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,5 +28,10 @@ final class ReadSetAccess implements ReadSet.Access {
   @Override
   public List<StoreObject> list(State state, StoredKind kind) {
     return ((StateReader) state).list(kind);
+  }
+
+  @Override
+  public RequestTable requests(State state, String scope) {
+    return ((StateReader) state).objectTables().records().requestsOf(scope);
   }
 }

@@ -5,6 +5,7 @@ import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.internal.ReceiptKinds;
+import io.swarm4j.store.internal.RequestTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,17 +23,20 @@ import org.jspecify.annotations.Nullable;
  *     Records that the swarm stores for its own use are not counted
  * @param owned the ids of the objects that each record owns, keyed by the record's id. An entry may
  *     remain after its record has been deleted
+ * @param requests the index of the enqueued requests of each scope that has any
  */
 record RecordTable(
     PersistentMap<RecordId, StoredRecord> byId,
     ReceiptTable receipts,
     PersistentMap<Kind, PersistentSet<RecordId>> byKind,
     PersistentMap<String, Total> totals,
-    PersistentMap<RecordId, PersistentSet<Id>> owned) {
+    PersistentMap<RecordId, PersistentSet<Id>> owned,
+    PersistentMap<String, RequestTable> requests) {
   static final RecordTable EMPTY =
       new RecordTable(
           PersistentMap.empty(),
           ReceiptTable.EMPTY,
+          PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty());
@@ -59,7 +63,7 @@ record RecordTable(
   }
 
   RecordTable withoutReceipts() {
-    return new RecordTable(byId, ReceiptTable.EMPTY, byKind, totals, owned);
+    return new RecordTable(byId, ReceiptTable.EMPTY, byKind, totals, owned, requests);
   }
 
   /** Returns the records of one scope and kind. Receipts are not found by this method. */
@@ -95,22 +99,38 @@ record RecordTable(
     }
     var index = before == null ? owned : without(owned, before, change.id());
     index = after == null ? index : with(index, after, change.id());
-    return new RecordTable(table.byId, table.receipts, table.byKind, table.totals, index);
+    return new RecordTable(
+        table.byId, table.receipts, table.byKind, table.totals, index, table.requests);
   }
 
   private RecordTable with(Change change, StoredRecord record) {
     if (ReceiptKinds.includes(record.kind())) {
       var changed = change.after() == null ? receipts.without(record.id()) : receipts.with(record);
-      return new RecordTable(byId, changed, byKind, totals, owned);
+      return new RecordTable(byId, changed, byKind, totals, owned, requests);
     }
     Kind kind = new Kind(record.scope(), record.kind());
     var sums = record.isReserved() ? totals : counted(change, record.scope());
+    var queued = RequestTable.isRequest(record) ? indexed(change, record.scope()) : requests;
     if (change.after() == null) {
       return new RecordTable(
-          byId.remove(record.id()), receipts, without(byKind, kind, record.id()), sums, owned);
+          byId.remove(record.id()),
+          receipts,
+          without(byKind, kind, record.id()),
+          sums,
+          owned,
+          queued);
     }
     var kinds = change.before() == null ? with(byKind, kind, record.id()) : byKind;
-    return new RecordTable(byId.put(record.id(), record), receipts, kinds, sums, owned);
+    return new RecordTable(byId.put(record.id(), record), receipts, kinds, sums, owned, queued);
+  }
+
+  RequestTable requestsOf(String scope) {
+    return Objects.requireNonNullElse(requests.get(scope), RequestTable.EMPTY);
+  }
+
+  private PersistentMap<String, RequestTable> indexed(Change change, String scope) {
+    RequestTable table = requestsOf(scope).after(change);
+    return table.count() == 0 ? requests.remove(scope) : requests.put(scope, table);
   }
 
   private PersistentMap<String, Total> counted(Change change, String scope) {

@@ -1,6 +1,7 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.ImageResolver;
+import io.swarm4j.Jobs;
 import io.swarm4j.PortProblem;
 import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.internal.admission.SpecValidator;
@@ -10,6 +11,7 @@ import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.api.Watches;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
+import io.swarm4j.internal.queue.RequestIds;
 import io.swarm4j.internal.records.CommitOrder;
 import io.swarm4j.internal.workers.CallContext;
 import io.swarm4j.model.PermissionDeniedException;
@@ -30,6 +32,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +40,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The backend on which the public API is implemented. Despite its name, a host is not a machine. It
@@ -65,13 +69,15 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   private final AdmissionChain chain;
   private final Backlog backlog;
   private final CommitOrder commitOrder;
+  private final RequestIds requestIds;
   private final PlacementModels placement;
   private final OptimisticUpdates updates = new OptimisticUpdates(this);
   private final StateAccess state;
   private final NodeAccess nodes;
   private final NetworkAccess network;
   private final Map<String, List<String>> stackWarnings = new ConcurrentHashMap<>();
-  private final OpenOperations<Supplier<CompletionStage<?>>> beforeClose = new OpenOperations<>();
+  private final OpenOperations<Supplier<Optional<CompletionStage<?>>>> beforeClose =
+      new OpenOperations<>();
   private final Host whole;
   private final String scope;
   private final @Nullable ScopeId scopeId;
@@ -121,6 +127,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     this.chain = new AdmissionChain(options, network, watchLoop);
     this.backlog = new Backlog(Heap.of(options.time()), state::isLeading);
     this.commitOrder = new CommitOrder(watchLoop, taskAccess.results());
+    this.requestIds = new RequestIds(options.time());
     this.whole = this;
     this.scope = Scope.DEFAULT;
     this.scopeId = null;
@@ -139,6 +146,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     this.chain = whole.chain;
     this.backlog = whole.backlog;
     this.commitOrder = whole.commitOrder;
+    this.requestIds = whole.requestIds;
     this.whole = whole;
     this.scope = scope;
     this.scopeId = id;
@@ -331,6 +339,10 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     return commitOrder;
   }
 
+  public RequestIds requestIds() {
+    return requestIds;
+  }
+
   public Backlog backlog() {
     return backlog;
   }
@@ -447,11 +459,12 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
 
   /**
    * Registers an action that {@link #withdrawCalls} runs before the swarm closes. The action must
-   * cancel a request to run a job if that request is still waiting in the job's queue.
+   * cancel a request to run a job if that request is still waiting in the job's queue, and
+   * otherwise returns an empty value.
    *
    * @return an action that removes the registration
    */
-  public Runnable beforeClose(Supplier<CompletionStage<?>> withdrawal) {
+  public Runnable beforeClose(Supplier<Optional<CompletionStage<?>>> withdrawal) {
     whole.beforeClose.add(withdrawal);
     return () -> whole.beforeClose.remove(withdrawal);
   }
@@ -465,9 +478,15 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   public void withdrawCalls() {
     CompletableFuture<?>[] withdrawals =
         beforeClose.snapshot().stream()
-            .map(step -> step.get().toCompletableFuture())
+            .flatMap(step -> step.get().stream())
+            .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture[]::new);
     if (withdrawals.length > 0) {
+      LoggerFactory.getLogger(Jobs.class)
+          .warn(
+              "this stop has dropped {} waiting {}; use jobs().enqueue for work that must outlast its caller",
+              withdrawals.length,
+              withdrawals.length == 1 ? "call" : "calls");
       Closeables.quietly(
           () -> waiting.join(CompletableFuture.allOf(withdrawals), WITHDRAWAL_LIMIT));
     }

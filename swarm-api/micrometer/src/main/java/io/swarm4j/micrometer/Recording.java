@@ -40,6 +40,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
   private final TaskCounts counts = new TaskCounts();
   private final TaskMeters tasks;
   private final VolumeMeters volumes;
+  private final QueueMeters queues;
   private final StateMeters state;
   private final UsageMeters usage;
 
@@ -60,6 +61,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     this.meters = new Meters(registry);
     this.tasks = new TaskMeters(meters, counts);
     this.volumes = new VolumeMeters(meters);
+    this.queues = new QueueMeters(meters, swarm);
     this.state = new StateMeters(meters);
     this.usage = new UsageMeters(meters, swarm);
     this.process = new ProcessMeters(meters, swarm);
@@ -75,6 +77,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     services.clear();
     runs.values().forEach(RunMeters::close);
     runs.clear();
+    queues.reset(view);
     view.services().forEach(service -> change(null, service));
     followScopes(view);
     tasks.reset();
@@ -120,6 +123,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
         }
       } else if (change.latest() instanceof Scope) {
         followScopes(commit.after());
+        queues.dropEmpty();
       }
     }
     counts.set(commit.after());
@@ -139,6 +143,9 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
    */
   private void change(@Nullable Service before, @Nullable Service after) {
     Service latest = after == null ? Objects.requireNonNull(before) : after;
+    if (latest.spec().mode().isJob()) {
+      queues.set(latest, after != null && !after.isRemoved());
+    }
     if (after == null || after.isRemoved()) {
       ServiceMeters gone = services.remove(latest.id());
       if (gone != null) {

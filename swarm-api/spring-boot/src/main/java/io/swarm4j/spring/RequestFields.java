@@ -34,6 +34,9 @@ final class RequestFields implements OperationInvokerAdvisor {
           RequestPath.WORKER,
           RequestPath.ARGUMENT);
 
+  /** The fields that are known only to the operations that take them. */
+  private static final List<String> OF_QUEUES = List.of("request", "state", "after", "limit");
+
   @Override
   public OperationInvoker apply(
       EndpointId endpoint,
@@ -44,15 +47,20 @@ final class RequestFields implements OperationInvokerAdvisor {
     boolean selects =
         parameters.stream().anyMatch(each -> each.getName().equals(RequestPath.WORKER));
     return selects && endpoint.equals(EndpointId.of(WorkersEndpoint.ID))
-        ? context -> invoke(context, invoker)
+        ? context -> invoke(context, parameters, invoker)
         : invoker;
   }
 
-  private static @Nullable Object invoke(InvocationContext context, OperationInvoker invoker) {
+  private static @Nullable Object invoke(
+      InvocationContext context, OperationParameters parameters, OperationInvoker invoker) {
     List<String> unknown;
     try {
       requirePath(context.getArguments());
       unknown = unknownFields(context.getArguments());
+      parameters.stream()
+          .map(each -> each.getName())
+          .filter(OF_QUEUES::contains)
+          .forEach(unknown::remove);
     } catch (IllegalArgumentException wrong) {
       return EndpointResponses.error(400, wrong);
     }
@@ -63,7 +71,7 @@ final class RequestFields implements OperationInvokerAdvisor {
         Printable.line(
             "the fields "
                 + unknown
-                + " are unknown and were ignored; the known fields are run, makeUp and parameters");
+                + " are unknown and were ignored; the known fields are run, makeUp, parameters and request, and state, after and limit for a list of requests");
     LOG.warn("a request to the endpoint {}: {}", WorkersEndpoint.ID, warning);
     Object response = invoker.invoke(context);
     if (response instanceof WebEndpointResponse<?> web && web.getBody() instanceof Map<?, ?> body) {

@@ -24,7 +24,7 @@ class SwarmEndpointAutoConfiguration {
   WorkersEndpoint swarmWorkersEndpoint(ObjectProvider<Swarm> swarm, Environment environment) {
     Binder binder = Binder.get(environment);
     return new WorkersEndpoint(
-        () -> swarm.getObject().workers(),
+        swarm::getObject,
         binder.bind(PREFIX + ".show-values", Show.class).orElse(Show.NEVER),
         binder.bind(PREFIX + ".roles", Bindable.setOf(String.class)).orElse(Set.of()));
   }

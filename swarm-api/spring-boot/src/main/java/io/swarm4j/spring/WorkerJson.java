@@ -1,11 +1,14 @@
 package io.swarm4j.spring;
 
+import io.swarm4j.JobQueue;
+import io.swarm4j.JobRequest;
 import io.swarm4j.WorkerStatus;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.internal.JobVariables;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -78,12 +81,15 @@ record WorkerJson(boolean showsValues) {
    * swarm has already hidden all but the shortest arguments.
    */
   private String errorOf(WorkerStatus.Run run) {
-    String error = run.error();
+    return withoutArguments(run.error(), run.run().parameters());
+  }
+
+  private String withoutArguments(String error, Map<String, String> parameters) {
     if (showsValues || error.isEmpty()) {
       return error;
     }
     String arguments =
-        run.run().parameters().values().stream()
+        parameters.values().stream()
             .filter(value -> !value.isBlank())
             .sorted(Comparator.comparingInt(String::length).reversed())
             .map(Pattern::quote)
@@ -91,6 +97,44 @@ record WorkerJson(boolean showsValues) {
     return arguments.isEmpty()
         ? error
         : error.replaceAll("(?<!\\w)(" + arguments + ")(?!\\w)", "(hidden)");
+  }
+
+  Map<String, Object> of(JobQueue queue) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("job", queue.job());
+    json.put("running", queue.running());
+    json.put("waiting", queue.waiting());
+    json.put("blocked", queue.blocked());
+    json.put("failed", queue.failed());
+    json.put("lagSeconds", queue.lag().toSeconds());
+    putText(json, "problem", queue.problem());
+    return json;
+  }
+
+  Map<String, Object> page(List<JobRequest> requests, int limit) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("requests", requests.stream().map(this::of).toList());
+    putText(json, "next", requests.size() < limit ? null : requests.get(limit - 1).cursor());
+    return json;
+  }
+
+  private Map<String, Object> of(JobRequest request) {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("request", request.id());
+    putText(json, "state", request.state());
+    putText(json, "enqueuedAt", request.enqueuedAt());
+    putText(json, "due", request.due());
+    json.put("failures", request.failures());
+    if (request.run() > 0) {
+      json.put("run", request.run());
+    }
+    putText(json, "error", withoutArguments(request.error(), request.parameters()));
+    putText(json, "problem", request.problem());
+    if (showsValues) {
+      putText(json, "key", request.key());
+      json.put("parameters", request.parameters());
+    }
+    return json;
   }
 
   private static void putText(Map<String, Object> json, String key, @Nullable Object value) {

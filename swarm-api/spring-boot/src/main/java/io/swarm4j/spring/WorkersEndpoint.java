@@ -2,12 +2,15 @@ package io.swarm4j.spring;
 
 import static io.swarm4j.spring.EndpointResponses.respond;
 
+import io.swarm4j.JobRequest;
+import io.swarm4j.Swarm;
 import io.swarm4j.WorkerOperations;
 import io.swarm4j.model.NotFoundException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
@@ -26,12 +29,14 @@ import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 class WorkersEndpoint {
   static final String ID = "swarmworkers";
 
-  private final Supplier<WorkerOperations> workers;
+  private static final int PAGE = 100;
+
+  private final Supplier<Swarm> swarm;
   private final Show showValues;
   private final Set<String> roles;
 
-  WorkersEndpoint(Supplier<WorkerOperations> workers, Show showValues, Set<String> roles) {
-    this.workers = workers;
+  WorkersEndpoint(Supplier<Swarm> swarm, Show showValues, Set<String> roles) {
+    this.swarm = swarm;
     this.showValues = showValues;
     this.roles = roles;
   }
@@ -39,13 +44,56 @@ class WorkersEndpoint {
   @ReadOperation
   public WebEndpointResponse<Map<String, Object>> list(SecurityContext user) {
     return respond(
-        () -> Map.of("workers", workers.get().list().stream().map(json(user)::of).toList()));
+        () ->
+            Map.of(
+                "workers",
+                swarm.get().workers().list().stream().map(json(user)::of).toList(),
+                "queues",
+                swarm.get().jobs().queues().stream().map(json(user)::of).toList()));
   }
 
   @ReadOperation
   public WebEndpointResponse<Map<String, Object>> get(
       SecurityContext user, @Selector String swarmWorker) {
-    return respond(() -> json(user).of(workers.get().get(swarmWorker)));
+    return respond(() -> json(user).of(swarm.get().workers().get(swarmWorker)));
+  }
+
+  /** Lists one page of a job's enqueued requests, even if the job is no longer declared. */
+  @ReadOperation
+  public WebEndpointResponse<Map<String, Object>> requests(
+      SecurityContext user,
+      @Selector String swarmWorker,
+      @Selector String action,
+      @org.springframework.lang.Nullable String state,
+      @org.springframework.lang.Nullable String after,
+      @org.springframework.lang.Nullable Integer limit) {
+    if (!action.equals("requests")) {
+      return EndpointResponses.error(
+          405,
+          new IllegalArgumentException(
+              "'" + action + "' cannot be read; read requests, or send an action with POST"));
+    }
+    int size = Objects.requireNonNullElse(limit, PAGE);
+    return respond(
+        () ->
+            json(user)
+                .page(
+                    swarm
+                        .get()
+                        .jobs()
+                        .requests(
+                            swarmWorker, state == null ? null : stateNamed(state), after, size),
+                    size));
+  }
+
+  private static JobRequest.State stateNamed(String name) {
+    return Stream.of(JobRequest.State.values())
+        .filter(state -> state.name().equalsIgnoreCase(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "there is no state '" + name + "'; use running, waiting or failed"));
   }
 
   // Spring Boot 3 recognizes optional parameters only by Spring's own annotation.
@@ -56,11 +104,12 @@ class WorkersEndpoint {
       @Selector String action,
       @org.springframework.lang.Nullable Integer run,
       @org.springframework.lang.Nullable Boolean makeUp,
-      @org.springframework.lang.Nullable String parameters) {
+      @org.springframework.lang.Nullable String parameters,
+      @org.springframework.lang.Nullable String request) {
     WorkerJson json = json(user);
     return respond(
         () -> {
-          WorkerOperations all = workers.get();
+          WorkerOperations all = swarm.get().workers();
           return switch (action) {
             case "pause" -> {
               all.pause(swarmWorker);
@@ -80,12 +129,26 @@ class WorkersEndpoint {
                         swarmWorker,
                         FormEncoding.decode(Objects.requireNonNullElse(parameters, ""))));
             case "cancel" -> json.of(all.cancel(swarmWorker, required(run)));
-            case "retry" -> json.of(all.retry(swarmWorker, required(run)));
+            case "retry" -> {
+              if (request == null || run != null) {
+                yield json.of(all.retry(swarmWorker, required(run)));
+              }
+              swarm.get().jobs().retryRequest(swarmWorker, request);
+              yield Map.of("retried", request);
+            }
+            case "discard" -> {
+              if (request == null) {
+                throw new IllegalArgumentException(
+                    "the id of the request is missing; send it in the field request");
+              }
+              swarm.get().jobs().discardRequest(swarmWorker, request);
+              yield Map.of("discarded", request);
+            }
             default ->
                 throw new NotFoundException(
                     "there is no action '"
                         + action
-                        + "'; use pause, resume, start, cancel or retry");
+                        + "'; use pause, resume, start, cancel, retry or discard");
           };
         });
   }

@@ -64,7 +64,8 @@ public record Interval(Duration length, boolean isDelay) {
 
   /**
    * Returns the next due time of a fixed delay, or null while a run is active. The first run of a
-   * job is due immediately.
+   * job is due immediately. Enqueued runs do not restart the delay, or they could starve the
+   * schedule.
    */
   public @Nullable Instant afterLastRun(@Nullable JobStatus status, Instant now) {
     Instant from = status == null ? null : status.scheduledUpTo();
@@ -72,13 +73,22 @@ public record Interval(Duration length, boolean isDelay) {
       return now;
     } else if (!status.active().isEmpty()) {
       return null;
-    } else if (status.iteration() == 0) {
+    }
+    JobRun last = lastRunOfSchedule(status.runs());
+    if (status.iteration() == 0 || (last == null && status.latest() != null)) {
       return from;
     }
-    JobRun last = status.latest();
     Instant end = last == null ? null : last.endedAt();
     // An end that is far in the future was recorded with a wrong clock.
     boolean counts = end != null && end.isAfter(from) && end.isBefore(now.plusSeconds(60));
     return (end != null && counts ? end : from).plus(length);
+  }
+
+  /** Returns the run from whose end a fixed delay is measured, or null if there is none. */
+  public static @Nullable JobRun lastRunOfSchedule(List<JobRun> newestFirst) {
+    return newestFirst.stream()
+        .filter(run -> run.state() != JobRun.State.SKIPPED && !JobVariables.isEnqueued(run))
+        .findFirst()
+        .orElse(null);
   }
 }

@@ -1,6 +1,9 @@
 package io.swarm4j.model.internal;
 
+import io.swarm4j.model.Id;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.JobRun;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.ServiceSpec;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +41,7 @@ public final class JobVariables {
    */
   public static final String STARTED = "SWARM_JOB_STARTED";
 
-  /** The run parameter that holds the idempotency key of the run that this run retries. */
+  /** The run parameter that holds the idempotency key of a retried run or an enqueued request. */
   public static final String KEY = "SWARM_JOB_KEY";
 
   /** The run parameter that holds the encoded tracing headers of the run's caller. */
@@ -47,7 +50,39 @@ public final class JobVariables {
   /** The default value of an optional parameter that the code receives as null. */
   public static final String ABSENT = "swarm4j:absent";
 
+  private static final String REQUEST_PREFIX = "request-";
+
   private JobVariables() {}
+
+  /** Returns the idempotency key of an enqueued request, by which users also identify it. */
+  public static String keyOf(RecordId request) {
+    return REQUEST_PREFIX + request;
+  }
+
+  /** Returns the request that has the given idempotency key, or null for any other text. */
+  public static @Nullable RecordId requestWithKey(@Nullable String key) {
+    try {
+      return key != null && isKeyOfRequest(key)
+          ? RecordId.parse(key.substring(REQUEST_PREFIX.length()))
+          : null;
+    } catch (InvalidSpecException malformed) {
+      return null;
+    }
+  }
+
+  /** Returns the enqueued request that a run attempts, or null for any other run. */
+  public static @Nullable RecordId requestOf(JobRun run) {
+    return requestWithKey(run.parameters().get(KEY));
+  }
+
+  public static boolean isEnqueued(@Nullable JobRun run) {
+    return run != null && isKeyOfRequest(run.parameters().getOrDefault(KEY, ""));
+  }
+
+  private static boolean isKeyOfRequest(String key) {
+    return key.startsWith(REQUEST_PREFIX)
+        && key.length() == REQUEST_PREFIX.length() + Id.TEXT_LENGTH;
+  }
 
   /** Returns the parameters that the caller has passed, without those that the swarm has added. */
   public static Map<String, String> arguments(Map<String, String> parameters) {
@@ -81,7 +116,8 @@ public final class JobVariables {
   public static Map<String, String> of(ServiceSpec spec, @Nullable JobRun run) {
     Map<String, String> parameters = new TreeMap<>(spec.effectiveJob().parameters());
     if (run != null) {
-      boolean literal = run.parameters().containsKey(CALL) || WorkerLabels.isWorker(spec);
+      boolean literal =
+          run.parameters().containsKey(CALL) || isEnqueued(run) || WorkerLabels.isWorker(spec);
       run.parameters()
           .forEach((name, value) -> parameters.put(name, literal ? escapeTemplate(value) : value));
       if (WorkerLabels.isWorker(spec)) {

@@ -42,6 +42,8 @@ public final class ReadSet {
     @Nullable ReadSet swap(Transaction tx, @Nullable ReadSet reads);
 
     List<StoreObject> list(State state, StoredKind kind);
+
+    RequestTable requests(State state, String scope);
   }
 
   /**

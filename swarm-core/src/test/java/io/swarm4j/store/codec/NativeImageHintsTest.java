@@ -10,6 +10,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.history.Chunk;
 import io.swarm4j.store.internal.LostRevisions;
+import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.volume.internal.VolumeProbes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ class NativeImageHintsTest {
             StoreObject.class,
             Chunk.class,
             LostRevisions.class,
+            QueuedRequest.class,
             VolumeProbes.Question.class,
             VolumeLedger.Stored.class,
             VolumeNeeds.class,

@@ -15,6 +15,7 @@ import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Provisional;
+import io.swarm4j.store.internal.RequestTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -154,7 +155,9 @@ public final class AdmissionRun {
     }
     List<Change> changed = new ArrayList<>();
     for (Change change : changesSince(tx, start)) {
-      if (change.latest() instanceof StoredRecord && !reviewsRecords) {
+      if (change.latest() instanceof StoredRecord
+          && !reviewsRecords
+          && !RequestTable.isRequest(change.latest())) {
         continue;
       }
       for (Proposal proposal : Proposal.of(caller, change)) {

@@ -18,6 +18,8 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.store.Change;
+import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.store.internal.RequestTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +95,15 @@ record Proposal(
     if (latest != null && !joins && !Objects.equals(old, wanted)) {
       all.add(new Proposal(caller, scope, latest.kind, latest.name, old, wanted));
     }
-    if (change.after() instanceof Service job && job.job() != null) {
+    if (change.after() instanceof StoredRecord record && RequestTable.isRequest(record)) {
+      // A request is judged when it is enqueued, and again when it is retried or rescheduled.
+      QueuedRequest request = QueuedRequest.of(record);
+      if (!request.progress().givenUp()) {
+        all.add(
+            new Proposal(
+                caller, scope, JOB_RUN, request.job(), null, new Parameters(request.arguments())));
+      }
+    } else if (change.after() instanceof Service job && job.job() != null) {
       int last =
           change.before() instanceof Service was && was.job() != null ? was.job().iteration() : 0;
       for (JobRun run : job.job().active()) {

@@ -25,6 +25,7 @@ import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.RequestTable;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -257,5 +258,16 @@ final class QuotaUsage {
             || job.spec().task().container().payloads().stream()
                 .anyMatch(each -> each.onChange() == ChangePolicy.RESTART);
     return policy.runsAtOnce() && begins ? Math.max(active, 1) : active;
+  }
+
+  /**
+   * Returns the tasks of a service, or those that its enqueued requests can have at once if more.
+   */
+  static long tasksWithRequests(State whole, Eligibility eligibility, Service service) {
+    long requests = RequestTable.queueOf(whole, service).size();
+    long runs = Math.min(requests, Math.max(1, service.spec().effectiveJob().concurrentRuns()));
+    return Math.max(
+        tasks(whole, eligibility, service),
+        runs == 0 ? 0 : product(runs, slots(whole, eligibility, service.spec())));
   }
 }

@@ -1,10 +1,14 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.model.Check;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.store.internal.RequestTable;
 
 /**
  * Limits the number and total size of the stored records of one scope. Fixed limits apply in
@@ -14,10 +18,36 @@ public final class RecordLimits {
   private static final int MAX_RECORDS = 100_000;
   private static final long MAX_BYTES = 64L << 20;
 
+  private static final int MAX_REQUESTS = 100_000;
+
   private RecordLimits() {}
 
-  /** Rejects a record if storing it would exceed the record limits of its scope. */
+  /** Rejects a further enqueued request if the scope holds as many as it may. */
+  public static void requireRoomForRequest(State state, String scope, String job) {
+    if (RequestTable.of(state, scope).count() >= MAX_REQUESTS) {
+      throw new ConflictException(
+          "the request for job "
+              + job
+              + " is refused, because the queues of "
+              + (scope.isEmpty() ? "the default scope" : "scope " + scope)
+              + " are full with "
+              + MAX_REQUESTS
+              + " requests; wait until some have run, or cancel or discard some");
+    }
+  }
+
+  /**
+   * Rejects a record if storing it would exceed the record limits of its scope, or if it enqueues a
+   * request for a job that has been removed.
+   */
   public static void check(State any, StoredRecord record) {
+    if (RequestTable.isRequest(record) && QueuedRequest.isNew(record)) {
+      String job = RequestTable.jobOf(record);
+      if (any.in(record.scope()).serviceNamed(job) == null) {
+        throw NotFoundException.of("service", job);
+      }
+      requireRoomForRequest(any, record.scope(), job);
+    }
     if (record.isReserved()) {
       return;
     }

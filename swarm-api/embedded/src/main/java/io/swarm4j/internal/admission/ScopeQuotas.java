@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * the nodes. For resources that tasks consume, the check merely reports the problem early, and the
  * scheduler enforces the quota. An instance checks one scope, on the thread that runs the request.
  */
-final class ScopeQuotas {
+public final class ScopeQuotas {
   private final State state;
   private final Eligibility eligibility;
   private final Scope scope;
@@ -53,7 +53,7 @@ final class ScopeQuotas {
    *
    * @param whole the state of all scopes, with or without the changes applied
    */
-  static void check(State whole, List<Change> changes, Eligibility eligibility) {
+  public static void check(State whole, List<Change> changes, Eligibility eligibility) {
     Map<String, List<Change>> byScope = new LinkedHashMap<>();
     for (Change change : changes) {
       StoreObject object = change.latest();

@@ -6,9 +6,12 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.Footprint;
+import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
 import java.util.List;
@@ -103,13 +106,22 @@ final class StateCapacity {
    */
   void requireRoom(State whole, String scope, List<Change> changes, boolean scalesDown) {
     long growth = 0;
+    int added = 0;
     for (Change change : changes) {
       long before = Footprint.of(change.before());
       long after = Footprint.of(change.after());
       if (after > before && after > (scalesDown ? 2 : 1) * maxObject) {
         throw tooLarge(after);
       }
-      growth += after + ofTasks(change.after()) - before - ofTasks(change.before());
+      growth +=
+          after + ofTasks(whole, change.after(), 0) - before - ofTasks(whole, change.before(), 0);
+      if (change.after() instanceof StoredRecord request && RequestTable.isRequest(request)) {
+        Service job = whole.in(scope).serviceNamed(RequestTable.jobOf(request));
+        growth +=
+            QueuedRequest.MAX_ERROR_LENGTH
+                + ofTasks(whole, job, added)
+                - ofTasks(whole, job, ++added);
+      }
     }
     if (growth > 0) {
       admit(whole, scope, growth, scalesDown);
@@ -147,10 +159,15 @@ final class StateCapacity {
 
   private static long of(State scope) {
     long bytes = scope.recordBytes() + (long) RECORD_BYTES * scope.recordCount();
+    // A failed attempt cannot be refused, so each request reserves the room for its error.
+    RequestTable requests = RequestTable.of(scope, scope.confinedTo());
+    bytes +=
+        requests.bytes()
+            + (long) (RECORD_BYTES + QueuedRequest.MAX_ERROR_LENGTH) * requests.count();
     for (List<? extends StoreObject> objects :
         List.of(scope.services(), scope.networks(), scope.secrets(), scope.configs())) {
       for (StoreObject object : objects) {
-        bytes += Footprint.of(object) + ofTasks(object);
+        bytes += Footprint.of(object) + ofTasks(scope, object, 0);
       }
     }
     return bytes;
@@ -158,9 +175,12 @@ final class StateCapacity {
 
   /**
    * Estimates the bytes needed for the tasks of a service, or returns 0 for any other object. A
-   * job's completed tasks count for as long as their run is retained.
+   * job's completed tasks count for as long as their run is retained, and so do the runs that its
+   * enqueued requests will leave behind.
+   *
+   * @param ignored the number of requests to leave out
    */
-  private static long ofTasks(@Nullable StoreObject object) {
+  private static long ofTasks(State state, @Nullable StoreObject object, int ignored) {
     if (!(object instanceof Service service) || service.isRemoved()) {
       return 0;
     }
@@ -168,7 +188,11 @@ final class StateCapacity {
     if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
       tasks = replicated.replicas();
     } else if (service.spec().mode() instanceof ServiceMode.ReplicatedJob job) {
-      tasks = (long) job.totalCompletions() * keptRuns(service);
+      JobPolicy policy = service.spec().effectiveJob();
+      long kept = keptRuns(service);
+      long requests = RequestTable.queueOf(state, service).size() - ignored;
+      long most = policy.keepRuns() + 2L * policy.concurrentRuns();
+      tasks = job.totalCompletions() * Math.max(kept, Math.min(kept + requests, most));
     }
     return tasks * Footprint.TASK_BYTES;
   }

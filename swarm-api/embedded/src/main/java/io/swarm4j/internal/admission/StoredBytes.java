@@ -17,6 +17,8 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.EntrySize;
 import io.swarm4j.store.internal.Footprint;
+import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.store.internal.ScopePolicies;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -115,7 +117,10 @@ final class StoredBytes {
   }
 
   private static long recordBytes(State scope) {
-    return scope.recordBytes() + (long) RECORD_OVERHEAD * scope.recordCount();
+    RequestTable requests = RequestTable.of(scope, scope.confinedTo());
+    return scope.recordBytes()
+        + requests.bytes()
+        + (long) RECORD_OVERHEAD * (scope.recordCount() + requests.count());
   }
 
   private static boolean scalesDown(Change change) {
@@ -128,15 +133,19 @@ final class StoredBytes {
     return object instanceof Service
         || object instanceof VersionedPayload
         || object instanceof Network
+        || RequestTable.isRequest(object)
         || (object instanceof StoredRecord record && !record.isReserved());
   }
 
   /**
    * Returns whether a change is exempt from the storage limits. A tenant that has reached its limit
-   * must still be able to remove services, cancel job runs, and promote or abort a service update
-   * that is on hold.
+   * must still be able to remove services, cancel job runs, change its enqueued requests, and
+   * promote or abort a service update that is on hold.
    */
   private static boolean isAlwaysAllowed(Change change) {
+    if (change.after() instanceof StoredRecord request && RequestTable.isRequest(request)) {
+      return !QueuedRequest.isNew(request);
+    }
     if (change.before() instanceof StoredRecord was && change.after() instanceof StoredRecord now) {
       return now.value().size() == was.value().size();
     }
@@ -183,7 +192,7 @@ final class StoredBytes {
                     + Amounts.bytes(budget)
                     + ", the budget of scope "
                     + scope.name()
-                    + "; specs with their history, runs, secrets, configs and records would take "
+                    + "; specs with their history, runs, enqueued requests, secrets, configs and records would take "
                     + Amounts.bytes(stored)
                     + ", and the copies of secrets and configs for tasks, with the longest text that their"
                     + " templates can yield, "

@@ -94,7 +94,9 @@ final class TaskCopies {
             .sorted(Comparator.reverseOrder())
             .toList();
     long wanted =
-        service.isRemoved() ? 0 : Math.max(1, QuotaUsage.tasks(whole, eligibility, service));
+        service.isRemoved()
+            ? 0
+            : Math.max(1, QuotaUsage.tasksWithRequests(whole, eligibility, service));
     long next =
         versionsToCome(service)
             .map(version -> ofTask(own, service, new Content(version, List.of())))

@@ -1,5 +1,8 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.Workers;
+import io.swarm4j.internal.SwarmOptions;
+import io.swarm4j.internal.workers.DeclaredServices;
 import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
@@ -20,17 +23,17 @@ import java.util.stream.Stream;
  * Validates the arguments of a job's run. A declared worker accepts the arguments of every build
  * that a manager still has, because the leader sends each run to code that understands it.
  */
-final class CallArguments {
+public final class CallArguments {
   private CallArguments() {}
 
-  static void check(State state, Service job, Map<String, String> given) {
+  public static void check(State state, Service job, Map<String, String> given) {
     List<Fault> faults = faults(state, job, given);
     if (!faults.isEmpty()) {
       throw new InvalidSpecException(faults);
     }
   }
 
-  static List<Fault> faults(State state, Service job, Map<String, String> given) {
+  public static List<Fault> faults(State state, Service job, Map<String, String> given) {
     ServiceSpec spec = job.spec();
     List<Fault> faults = spec.effectiveJob().faults(given);
     if (!WorkerLabels.isWorker(spec)) {
@@ -65,7 +68,7 @@ final class CallArguments {
             .allMatch(node -> node.description().featureLevel() >= WorkerPauses.LEVEL);
   }
 
-  static Stream<ServiceSpec> declarations(State state, ServiceSpec worker) {
+  private static Stream<ServiceSpec> declarations(State state, ServiceSpec worker) {
     return managers(state).flatMap(node -> Stream.ofNullable(WorkerDeclarations.of(node, worker)));
   }
 
@@ -76,7 +79,7 @@ final class CallArguments {
   /**
    * Adds the caller's trace to the arguments, if the job is a worker and all managers accept it.
    */
-  static Map<String, String> traced(
+  public static Map<String, String> traced(
       State state, Service job, Map<String, String> given, String trace) {
     Map<String, String> parameters = new TreeMap<>(given);
     if (!trace.isEmpty()
@@ -85,5 +88,35 @@ final class CallArguments {
       parameters.put(JobVariables.TRACE, trace);
     }
     return parameters;
+  }
+
+  /**
+   * Returns why a caller must wait until the leader has applied a declaration of the job, or an
+   * empty string if the state is sufficient to judge the call.
+   */
+  public static String pendingDeclaration(
+      SwarmOptions options, State state, String job, Map<String, String> given) {
+    Service present = state.serviceNamed(job);
+    if (present == null) {
+      return state.confinedTo().isEmpty()
+              && (ownDeclarations(options, job).findAny().isPresent()
+                  || DeclaredServices.isExpected(state, job))
+          ? "the leader has not created the declared job yet; check the leader's log for a rejected declaration"
+          : "";
+    }
+    return WorkerLabels.isWorker(present.spec())
+            && present.spec().mode().isJob()
+            && !faults(state, present, given).isEmpty()
+            && ownDeclarations(options, job)
+                .filter(own -> own.effectiveJob().faults(given).isEmpty())
+                .anyMatch(own -> declarations(state, own).noneMatch(own::equals))
+        ? "the leader has not received this member's declaration of the job yet"
+        : "";
+  }
+
+  private static Stream<ServiceSpec> ownDeclarations(SwarmOptions options, String job) {
+    return options.addedRuntimes().stream()
+        .flatMap(runtime -> runtime instanceof Workers own ? own.specs().stream() : Stream.empty())
+        .filter(spec -> spec.name().equalsIgnoreCase(job));
   }
 }

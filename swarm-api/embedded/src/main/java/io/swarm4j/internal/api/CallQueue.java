@@ -147,20 +147,22 @@ public final class CallQueue implements Reconciler {
       return null;
     }
     Service job = ReadSet.unrecorded(tx, () -> Optional.ofNullable(tx.service(id))).orElse(null);
-    if (job == null) {
-      return null;
-    }
+    return job == null
+        ? null
+        : addingRun(job, tx.now(), Ticket.decode((StoredRecord) change.latest()).parameters());
+  }
+
+  /** Returns the change by which quotas and hooks judge a further run of a job. */
+  public static Change addingRun(Service job, Instant now, Map<String, String> parameters) {
     JobStatus status =
-        Objects.requireNonNullElse(
-            job.job(), new JobStatus(0, tx.now(), 0, null, List.of(), List.of()));
-    Map<String, String> parameters = Ticket.decode((StoredRecord) change.latest()).parameters();
+        Objects.requireNonNullElse(job.job(), new JobStatus(0, now, 0, null, List.of(), List.of()));
     JobRun run =
         new JobRun(
             status.iteration() + 1,
             job.specVersion(),
             0,
             null,
-            tx.now(),
+            now,
             null,
             JobRun.State.RUNNING,
             "running",
@@ -235,13 +237,21 @@ public final class CallQueue implements Reconciler {
         && CallArguments.faults(tx, job, JobVariables.arguments(ticket.parameters())).isEmpty();
   }
 
+  /** Starts a run for a call or a request that has waited, on behalf of the user who made it. */
+  public static Service startAs(
+      StoreTransaction tx, String actor, Service job, Map<String, String> parameters) {
+    StoreTransaction.Savepoint before = actor.isEmpty() ? null : tx.savepoint();
+    Service started = JobWrites.start(tx, job, null, parameters);
+    if (before != null) {
+      tx.by(actor, before);
+    }
+    return started;
+  }
+
   private static void start(StoreTransaction tx, Service job, Ticket ticket) {
     StoreTransaction.Savepoint before = tx.savepoint();
     try {
-      JobWrites.start(tx, job, null, ticket.parameters());
-      if (!ticket.actor().isEmpty()) {
-        tx.by(ticket.actor(), before);
-      }
+      startAs(tx, ticket.actor(), job, ticket.parameters());
     } catch (SwarmException tooLarge) {
       // Undoes only the failed start of this job run. Letting the exception escape would discard
       // all writes of the current pass of the leader's control loop.

@@ -1,10 +1,8 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.Workers;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.StateAccess;
-import io.swarm4j.internal.workers.DeclaredServices;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.JobRun;
@@ -14,7 +12,6 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
@@ -231,18 +228,12 @@ final class JobCall {
       return "";
     }
     current.guard.requireNotCommitted(tx);
-    if (tx.serviceNamed(job) == null
-        && !host.isTenant()
-        && (isDeclaredHere() || DeclaredServices.isExpected(tx, job))) {
-      return "the leader has not created the declared job yet; check the leader's log for a"
-          + " rejected declaration";
+    String pending = CallArguments.pendingDeclaration(host.options(), tx, job, parameters);
+    if (!pending.isEmpty()) {
+      return pending;
     }
     Service present = JobsApi.findToCall(host, tx, job);
     current.service = present.id();
-    if (!CallArguments.faults(tx, present, parameters).isEmpty()
-        && isDeclarationOnItsWay(tx, present)) {
-      return "the leader has not received this member's declaration of the job yet";
-    }
     CallArguments.check(tx, present, parameters);
     String hindrance = startOrEnqueue(tx, present, current.id);
     if (hindrance.isEmpty()) {
@@ -285,28 +276,6 @@ final class JobCall {
       CallQueue.add(tx, present, id, new CallQueue.Ticket(end, context.actor(), marked));
     }
     return "";
-  }
-
-  /**
-   * Returns whether the application in this process declares the job in code. The leader may not
-   * have received this node's declarations yet.
-   */
-  private boolean isDeclaredHere() {
-    return ownDeclarations().findAny().isPresent();
-  }
-
-  /** Checks whether this process has a declaration that fits the call, and that no node reports. */
-  private boolean isDeclarationOnItsWay(State state, Service present) {
-    return WorkerLabels.isWorker(present.spec())
-        && ownDeclarations()
-            .filter(own -> own.effectiveJob().faults(parameters).isEmpty())
-            .anyMatch(own -> CallArguments.declarations(state, own).noneMatch(own::equals));
-  }
-
-  private Stream<ServiceSpec> ownDeclarations() {
-    return host.options().addedRuntimes().stream()
-        .flatMap(runtime -> runtime instanceof Workers own ? own.specs().stream() : Stream.empty())
-        .filter(spec -> spec.name().equalsIgnoreCase(job));
   }
 
   private void answered(
@@ -484,13 +453,13 @@ final class JobCall {
    * removed from the job's queue of waiting requests. Does nothing if the requested run has already
    * started.
    */
-  private CompletionStage<?> close() {
+  private Optional<CompletionStage<?>> close() {
     if (iteration == 0
         && result.completeExceptionally(new UnavailableException(StateAccess.CLOSED))) {
       context.abandon();
-      return withdraw(false);
+      return Optional.of(withdraw(false));
     }
-    return CompletableFuture.completedFuture(false);
+    return Optional.empty();
   }
 
   /**

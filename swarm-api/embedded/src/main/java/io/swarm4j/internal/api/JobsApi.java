@@ -1,8 +1,14 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.JobQueue;
+import io.swarm4j.JobRequest;
 import io.swarm4j.Jobs;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.CronCalendar;
+import io.swarm4j.internal.queue.NewRequest;
+import io.swarm4j.internal.queue.QueueReport;
+import io.swarm4j.internal.queue.RequestWrites;
+import io.swarm4j.internal.records.TransactCall;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
@@ -31,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +69,7 @@ public record JobsApi(Host host) implements Jobs {
   }
 
   /** Finds a job, and adds to the error why this process has not declared it. */
-  static Service findToCall(Host host, State state, String job) {
+  public static Service findToCall(Host host, State state, String job) {
     String why = state.serviceNamed(job) == null ? host.callContext().whyUndeclared(job) : "";
     if (!why.isEmpty()) {
       throw new NotFoundException("service " + job + " not found: " + why);
@@ -117,6 +124,79 @@ public record JobsApi(Host host) implements Jobs {
   }
 
   @Override
+  public Optional<String> enqueue(
+      String job, Map<String, String> parameters, @Nullable Instant due, @Nullable String key) {
+    Enqueuing call = new Enqueuing(host, new NewRequest(host, job, parameters, due, key));
+    call.transaction.join();
+    return call.id;
+  }
+
+  @Override
+  public CompletionStage<String> enqueueAsync(String job, Map<String, String> parameters) {
+    Enqueuing call = new Enqueuing(host, new NewRequest(host, job, parameters, null, null));
+    return call.transaction.startInOrder(() -> call.id.orElseThrow());
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> enqueueAsync(
+      String job, Map<String, String> parameters, @Nullable Instant due, @Nullable String key) {
+    Enqueuing call = new Enqueuing(host, new NewRequest(host, job, parameters, due, key));
+    return call.transaction.startInOrder(() -> call.id);
+  }
+
+  /** Enqueues through a transaction, whose receipt makes a repetition at a new leader safe. */
+  private static final class Enqueuing {
+    final TransactCall transaction;
+    volatile Optional<String> id = Optional.empty();
+
+    Enqueuing(Host host, NewRequest request) {
+      transaction =
+          TransactCall.anonymous(
+              host, tx -> id = tx.enqueue(request) ? Optional.of(request.id()) : Optional.empty());
+    }
+  }
+
+  @Override
+  public boolean cancelRequest(String job, String key) {
+    return host.join(host.submit(tx -> RequestWrites.cancel(tx, job, key)));
+  }
+
+  @Override
+  public boolean rescheduleRequest(String job, String key, Instant due) {
+    return host.join(host.submit(tx -> RequestWrites.reschedule(tx, job, key, due)));
+  }
+
+  @Override
+  public void retryRequest(String job, String id) {
+    write(tx -> RequestWrites.retry(tx, job, id));
+  }
+
+  @Override
+  public void discardRequest(String job, String id) {
+    write(tx -> RequestWrites.discard(tx, job, id));
+  }
+
+  private void write(Consumer<Transaction> change) {
+    host.join(
+        host.submit(
+            tx -> {
+              change.accept(tx);
+              return true;
+            }));
+  }
+
+  @Override
+  public List<JobQueue> queues() {
+    return QueueReport.summaries(host.view(), host.now(), host.chain().eligibility());
+  }
+
+  @Override
+  public List<JobRequest> requests(
+      String job, JobRequest.@Nullable State state, @Nullable String after, int limit) {
+    return QueueReport.page(host.view(), job, state, after, limit);
+  }
+
+  @Override
   public Optional<String> result(String job, int iteration) {
     View view = host.view();
     Service service = find(view, job);
@@ -137,6 +217,7 @@ public record JobsApi(Host host) implements Jobs {
           if (!run.isActive()) {
             return run;
           }
+          RequestWrites.giveUp(tx, service, run);
           return run(
               JobWrites.end(tx, service, run, JobRun.State.CANCELLED, "cancelled on request"),
               iteration);

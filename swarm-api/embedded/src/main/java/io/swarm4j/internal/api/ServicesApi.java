@@ -15,6 +15,7 @@ import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
 import io.swarm4j.internal.explain.TaskTally;
 import io.swarm4j.internal.plan.DryRun;
+import io.swarm4j.internal.queue.RequestWrites;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
@@ -372,7 +373,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   public CompletionStage<@Nullable Void> removeAsync(String service) {
     return host.submit(
         tx -> {
-          tx.put(Lookup.service(tx, service).withRemoved(tx.now()));
+          RequestWrites.removeWithRequests(tx, Lookup.service(tx, service));
           return null;
         });
   }

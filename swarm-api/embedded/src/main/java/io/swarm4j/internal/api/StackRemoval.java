@@ -1,5 +1,6 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.internal.queue.RequestWrites;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
@@ -55,7 +56,7 @@ public record StackRemoval(String stack, List<Service> services, List<Id> rest) 
     }
     services.stream()
         .filter(service -> !service.isRemoved())
-        .forEach(service -> tx.put(service.withRemoved(tx.now())));
+        .forEach(service -> RequestWrites.removeWithRequests(tx, service));
     return new StackRemoval(stack, services, rest);
   }
 

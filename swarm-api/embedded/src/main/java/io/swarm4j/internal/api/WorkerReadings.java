@@ -1,11 +1,14 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.JobQueue;
 import io.swarm4j.Swarm;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.queue.QueueReport;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.View;
+import java.util.List;
 
 /** Reads the facts about jobs and workers that metrics need. No method blocks or needs a leader. */
 public final class WorkerReadings {
@@ -28,6 +31,20 @@ public final class WorkerReadings {
     } catch (SwarmException noManager) {
       return false;
     }
+  }
+
+  /** Returns the summary of one job's enqueued requests. */
+  public static JobQueue queue(Swarm swarm, String scope, String job) {
+    Host host = host(swarm);
+    return QueueReport.summary(
+        swarm.knownView().in(scope), job, host.now(), host.chain().eligibility());
+  }
+
+  /** Returns the summaries of a scope's queues that are not empty. */
+  public static List<JobQueue> queues(Swarm swarm, String scope) {
+    Host host = host(swarm);
+    return QueueReport.summaries(
+        swarm.knownView().in(scope), host.now(), host.chain().eligibility());
   }
 
   private static Host host(Swarm swarm) {

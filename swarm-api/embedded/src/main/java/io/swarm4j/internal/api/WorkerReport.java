@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Derives the status of a declared worker from its service and its tasks. */
-final class WorkerReport {
+public final class WorkerReport {
   private WorkerReport() {}
 
   static WorkerStatus of(State state, Service worker, Instant now) {
@@ -64,7 +64,7 @@ final class WorkerReport {
    * deadline keeps that state, but its task is still stored as complete if the code finishes within
    * the grace period. Only such code reports a result.
    */
-  static boolean hasCompleted(JobRun run, Collection<Task> tasksOfJob) {
+  public static boolean hasCompleted(JobRun run, Collection<Task> tasksOfJob) {
     return run.state() == JobRun.State.COMPLETED
         || (run.state() != JobRun.State.SKIPPED
             && JobCall.result(
@@ -88,7 +88,7 @@ final class WorkerReport {
         hasCompleted(run, attempts));
   }
 
-  private static Optional<String> lastError(State state, List<Task> tasks) {
+  public static Optional<String> lastError(State state, List<Task> tasks) {
     return tasks.stream()
         .filter(task -> TaskEnds.isOwnFailure(task) && !task.status().err().isEmpty())
         .max(Comparator.comparing(task -> task.status().at()))

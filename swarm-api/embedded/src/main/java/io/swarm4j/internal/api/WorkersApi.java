@@ -146,6 +146,13 @@ public record WorkersApi(Host host) implements WorkerOperations {
   private static JobRun retry(Transaction tx, Service job, int number, String trace) {
     JobRun failed = JobsApi.run(job, number);
     String subject = "run " + number + " of worker " + job.name();
+    if (JobVariables.isEnqueued(failed)) {
+      throw new ConflictException(
+          subject
+              + " was an attempt of "
+              + keyOf(job, failed)
+              + ", which the queue retries by itself; if that request is listed as failed, retry the request");
+    }
     for (JobRun attempt : attemptsOf(job, failed)) {
       requireFailed(
           tx,

@@ -5,6 +5,7 @@ import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.internal.api.CallQueue;
 import io.swarm4j.internal.network.ManagerNetwork;
+import io.swarm4j.internal.queue.RequestStarter;
 import io.swarm4j.internal.records.Owners;
 import io.swarm4j.internal.records.Receipts;
 import io.swarm4j.internal.workers.DeclaredServices;
@@ -90,6 +91,7 @@ public final class Components {
         new JobScheduler(CronCalendar.INSTANCE),
         new ScheduleWarnings(),
         new CallQueue(),
+        new RequestStarter(new Eligibility(placement.filters())),
         // The updater must precede the reconcilers that replace tasks. If a failed task makes the
         // updater pause an update, they then already see the pause.
         new Updater(restarts),

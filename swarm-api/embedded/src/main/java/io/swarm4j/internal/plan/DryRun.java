@@ -18,6 +18,7 @@ import io.swarm4j.internal.explain.LeavingTasks;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.TaskTally;
 import io.swarm4j.internal.network.EmbeddedNetwork;
+import io.swarm4j.internal.queue.RequestStarter;
 import io.swarm4j.internal.records.Receipts;
 import io.swarm4j.model.Drain;
 import io.swarm4j.model.FieldChange;
@@ -120,7 +121,7 @@ public final class DryRun implements AutoCloseable {
     components.removeIf(Receipts.class::isInstance);
     // Omits the reconciler that starts queued job runs, because a dry run does not predict those
     // runs.
-    components.removeIf(CallQueue.class::isInstance);
+    components.removeIf(each -> each instanceof CallQueue || each instanceof RequestStarter);
     components.add(new IdealNodes());
     control = new ControlLoop(store, loop, time.newChance(), components);
     store.onCommit(this::note);

@@ -1,6 +1,7 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.internal.api.StackRemoval;
+import io.swarm4j.internal.queue.RequestWrites;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.RecordId;
@@ -93,7 +94,7 @@ public final class Owners implements Reconciler {
           tx.delete(id);
           gone.add(child.id());
         } else if (object instanceof Service service && !service.isRemoved()) {
-          tx.put(service.withRemoved(tx.now()));
+          RequestWrites.removeWithRequests(tx, service);
         } else if (object instanceof Scope scope && !scope.isRemoved()) {
           tx.put(scope.withRemoved(tx.now()));
         }

@@ -64,7 +64,7 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
    * @param type the type of object to name in the error message
    * @param component the field to name in the error message
    */
-  static String checked(String type, String component, String name) {
+  public static String checked(String type, String component, String name) {
     boolean fits = name != null && !name.isEmpty() && name.length() <= MAX_NAME_LENGTH;
     Check.of(type)
         .that(

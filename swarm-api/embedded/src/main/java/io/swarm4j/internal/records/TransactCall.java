@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,7 +110,12 @@ public final class TransactCall {
    * revision of the commit.
    */
   public CompletionStage<Long> start() {
-    return start(kind.equals(Receipts.OF_REQUESTS));
+    return start(kind.equals(Receipts.OF_REQUESTS), result);
+  }
+
+  /** Starts the transaction before the thread's next ones, and completes with the given outcome. */
+  public <T> CompletionStage<T> startInOrder(Supplier<T> outcome) {
+    return start(true, result.thenApply(revision -> outcome.get()));
   }
 
   /**
@@ -117,14 +123,14 @@ public final class TransactCall {
    *
    * @param ordersLaterCalls whether the thread's next calls must also wait for this one
    */
-  private CompletionStage<Long> start(boolean ordersLaterCalls) {
+  private <T> CompletionStage<T> start(boolean ordersLaterCalls, CompletionStage<T> outcome) {
     return host.abandoning(
         host.forUsers(
             UpdateCall.send(
                 () -> {
                   host.watches().untilClosed(result);
                   guarded(() -> begin(ordersLaterCalls));
-                  return result;
+                  return outcome;
                 })),
         context::abandon);
   }
@@ -140,7 +146,7 @@ public final class TransactCall {
       awaitBarrier();
     }
     try {
-      return host.join(start(false));
+      return host.join(start(false, result));
     } catch (SwarmException failure) {
       if (thrown instanceof RuntimeException own) {
         throw own;

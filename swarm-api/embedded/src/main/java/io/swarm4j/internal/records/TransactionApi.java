@@ -11,6 +11,8 @@ import io.swarm4j.internal.api.NetworksApi;
 import io.swarm4j.internal.api.ScopesApi;
 import io.swarm4j.internal.api.SecretsApi;
 import io.swarm4j.internal.api.ServicesApi;
+import io.swarm4j.internal.queue.NewRequest;
+import io.swarm4j.internal.queue.RequestWrites;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.NetworkId;
@@ -212,7 +214,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         (tx, ids, pins) -> {
           Service present = tx.serviceNamed(name);
           if (present != null) {
-            tx.put(present.withRemoved(tx.now()));
+            RequestWrites.removeWithRequests(tx, present);
           }
         });
   }
@@ -253,6 +255,32 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
             JobsApi.start(tx, JobsApi.find(tx, named(tx, job).name()), given, trace));
     Service started = service(job).orElseThrow();
     return Objects.requireNonNull(Objects.requireNonNull(started.job()).latest()).iteration();
+  }
+
+  @Override
+  public boolean enqueue(
+      String job, Map<String, String> parameters, @Nullable Instant due, @Nullable String key) {
+    return enqueue(new NewRequest(host, job, parameters, due, key));
+  }
+
+  /** Adds a request to this transaction, and returns whether its key is free. */
+  public boolean enqueue(NewRequest request) {
+    request.content().forEach(draft.content()::add);
+    Premise.Key target = request.target(scope);
+    boolean free = !request.hasKey() || target.find(draft.read(target)) == null;
+    write(
+        target,
+        String.class,
+        "",
+        request.size(),
+        (tx, ids, pins) -> {
+          if (draft.isPreview(tx)) {
+            request.preview(tx);
+          } else {
+            request.store(tx, draft.context().actor());
+          }
+        });
+    return free;
   }
 
   /**

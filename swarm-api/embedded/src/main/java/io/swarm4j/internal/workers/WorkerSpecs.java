@@ -54,7 +54,8 @@ public final class WorkerSpecs {
           .backoff(new Backoff(1, Duration.ofSeconds(30), Duration.ofMinutes(1)))
           .build();
 
-  private static final RestartPolicy NEVER = ALWAYS.withCondition(RestartCondition.NONE);
+  /** The default restart policy of a schedule or a job. */
+  public static final RestartPolicy NEVER = ALWAYS.withCondition(RestartCondition.NONE);
 
   private WorkerSpecs() {}
 

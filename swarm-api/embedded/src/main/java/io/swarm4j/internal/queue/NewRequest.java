@@ -1,0 +1,167 @@
+package io.swarm4j.internal.queue;
+
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.admission.RecordLimits;
+import io.swarm4j.internal.api.CallArguments;
+import io.swarm4j.internal.api.JobsApi;
+import io.swarm4j.internal.records.RecordsApi;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LevelRaise;
+import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.store.internal.RequestTable;
+import io.swarm4j.write.internal.Premise;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A request that a caller enqueues, from the validation of its input until it is stored. */
+public final class NewRequest {
+  private static final int MAX_PARAMETER_BYTES = 4 * 1024;
+  private static final Instant LATEST_DUE = Instant.parse("9999-12-31T23:59:59Z");
+
+  private final Host host;
+  private final String job;
+  private final Map<String, String> arguments;
+  private final @Nullable Instant due;
+  private final String key;
+  private final RecordId id;
+  private final long sequence;
+  private final String trace;
+
+  /** Validates the input, and captures the trace of the calling thread. */
+  public NewRequest(
+      Host host,
+      String job,
+      Map<String, String> parameters,
+      @Nullable Instant due,
+      @Nullable String key) {
+    Check check = Check.of("Jobs").present(job, "job");
+    parameters.forEach((name, value) -> check.present(value, "parameters." + name));
+    check.orThrow();
+    this.arguments = new TreeMap<>(parameters);
+    long bytes = arguments.values().stream().mapToLong(text -> Payload.of(text).size()).sum();
+    check
+        .that(
+            bytes <= MAX_PARAMETER_BYTES,
+            "parameters",
+            bytes + " bytes",
+            "at most " + MAX_PARAMETER_BYTES + " bytes; store more elsewhere, and pass its address")
+        .orThrow();
+    this.host = host;
+    this.job = job;
+    this.due = due == null ? null : checkedDue(due);
+    this.key = key == null ? "" : checkedKey(key);
+    this.id = host.requestIds().nextId();
+    this.sequence = host.requestIds().nextSequence();
+    this.trace = host.callContext().trace(job);
+  }
+
+  static Instant checkedDue(Instant due) {
+    Check.of("Jobs")
+        .that(
+            due != null && !due.isBefore(Instant.EPOCH) && !due.isAfter(LATEST_DUE),
+            "due",
+            due,
+            "a time in the years 1970 to 9999")
+        .orThrow();
+    return due;
+  }
+
+  static String checkedKey(String key) {
+    return RecordsApi.checked("Jobs", "key", key);
+  }
+
+  /** Returns the id that users see. */
+  public String id() {
+    return JobVariables.keyOf(id);
+  }
+
+  /** Returns the texts by which a repeated transaction is recognized. */
+  public List<String> content() {
+    List<String> texts = new ArrayList<>(List.of("enqueue", job, key));
+    arguments.forEach((name, value) -> texts.addAll(List.of(name, value)));
+    texts.add(String.valueOf(due));
+    return texts;
+  }
+
+  public int size() {
+    return JobsApi.size(arguments) + key.length() + trace.length();
+  }
+
+  public boolean hasKey() {
+    return !key.isEmpty();
+  }
+
+  /**
+   * Returns the record that holds the request's key. Without a key, that record never exists, so
+   * the request conflicts with no other.
+   */
+  public Premise.Key target(String scope) {
+    return new Premise.Key(
+        Premise.Type.RECORD, scope, RequestTable.kindOf(job), QueuedRequest.nameForKey(key));
+  }
+
+  /**
+   * Checks the request against its job, and stores it unless its key is taken. The job's service
+   * changes with each run, so reading it must not cause a conflict. The leader checks again that
+   * the job exists and that the queue has room.
+   */
+  public void store(Transaction tx, String actor) {
+    ReadSet.unrecorded(
+        tx,
+        () -> {
+          Service present = acceptingJob(tx);
+          if (!hasKey() || target(present.scope()).find(tx) == null) {
+            LevelRaise.require(
+                Confinement.whole(tx), QueuedRequest.LEVEL, "enqueuing a run of job " + job);
+            RecordLimits.requireRoomForRequest(tx, present.scope(), job);
+            tx.put(
+                toRecord(
+                    tx,
+                    present.name(),
+                    CallArguments.traced(tx, present, arguments, trace),
+                    actor));
+          }
+        });
+  }
+
+  /** Stores the request without any check, so that a transaction can read its own keys. */
+  public void preview(Transaction tx) {
+    tx.put(toRecord(tx, job, arguments, ""));
+  }
+
+  private StoredRecord toRecord(
+      Transaction tx, String name, Map<String, String> parameters, String actor) {
+    return new QueuedRequest(
+            id, name, key, parameters, actor, sequence, null, QueuedRequest.Progress.dueAt(due))
+        .toRecord(tx.confinedTo());
+  }
+
+  private Service acceptingJob(Transaction tx) {
+    String pending = CallArguments.pendingDeclaration(host.options(), tx, job, arguments);
+    if (!pending.isEmpty()) {
+      throw new UnavailableException(
+          "no request for job " + job + " was stored, because " + pending);
+    }
+    Service present = JobsApi.findToCall(host, tx, job);
+    if (!present.name().equalsIgnoreCase(job)) {
+      throw new NotFoundException(
+          "no job has the name " + job + "; a request needs the job's name, not its id");
+    }
+    CallArguments.check(tx, present, arguments);
+    return present;
+  }
+}

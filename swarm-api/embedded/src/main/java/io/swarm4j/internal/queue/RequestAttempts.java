@@ -1,0 +1,156 @@
+package io.swarm4j.internal.queue;
+
+import io.swarm4j.Jobs;
+import io.swarm4j.internal.api.CallQueue;
+import io.swarm4j.internal.api.WorkerReport;
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.store.State;
+import io.swarm4j.store.StoreTransaction;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.store.internal.QueuedRequest.Progress;
+import io.swarm4j.store.internal.RequestQueue.Entry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the runs that attempt requests, and records their outcomes. It is used on the leader. */
+final class RequestAttempts {
+  private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
+
+  /** The pause after a run that has failed without using an attempt, which prevents a busy loop. */
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private RequestAttempts() {}
+
+  /** Starts a run for a waiting request. If the run cannot be stored, the attempt has failed. */
+  static void start(StoreTransaction tx, Service job, Entry entry) {
+    QueuedRequest request = entry.request();
+    Map<String, String> parameters = new TreeMap<>(request.parameters());
+    parameters.put(JobVariables.KEY, JobVariables.keyOf(request.id()));
+    StoreTransaction.Savepoint before = tx.savepoint();
+    try {
+      Service started = CallQueue.startAs(tx, request.actor(), job, parameters);
+      int run = Objects.requireNonNull(started.job()).iteration();
+      RequestWrites.update(
+          tx,
+          entry.record(),
+          request.progress().runningAs(new QueuedRequest.Attempt(job.id(), run)));
+    } catch (SwarmException tooLarge) {
+      tx.rollback(before);
+      fail(tx, job, entry, "the run could not start: " + tooLarge.getMessage());
+    }
+  }
+
+  /**
+   * Deletes a running request if its run has completed. After any other end of the run, the request
+   * waits or fails once the run's tasks have stopped, so that two attempts do not overlap.
+   */
+  static void settle(Transaction tx, Entry entry) {
+    Progress progress = entry.request().progress();
+    QueuedRequest.Attempt attempt = Objects.requireNonNull(progress.attempt());
+    Service job = tx.service(attempt.service());
+    JobRun run = job == null || job.job() == null ? null : job.job().run(attempt.run());
+    if (run != null && run.state() == JobRun.State.COMPLETED) {
+      tx.delete(entry.record().id());
+      return;
+    } else if (job != null && !job.isRemoved() && run != null && run.isActive()) {
+      return;
+    }
+    List<Task> tasks =
+        tx.tasksOf(attempt.service()).stream()
+            .filter(task -> task.iteration() == attempt.run())
+            .toList();
+    if (tasks.stream().anyMatch(task -> mayWork(tx, task))) {
+      return;
+    }
+    if (job != null
+        && run != null
+        && WorkerLabels.isWorker(job.spec())
+        && WorkerReport.hasCompleted(run, tasks)) {
+      tx.delete(entry.record().id());
+    } else if (job != null && run != null && !progress.givenUp() && usesAttempt(tx, run, tasks)) {
+      fail(tx, job, entry, errorOf(tx, run, tasks));
+    } else {
+      boolean pauses = run != null && run.state() == JobRun.State.FAILED;
+      RequestWrites.update(
+          tx,
+          entry.record(),
+          progress.waitingUntil(pauses ? tx.now().plus(PAUSE) : progress.due()));
+    }
+  }
+
+  /**
+   * Checks whether a task must be awaited. Only a fenced task is awaited on a node that is down.
+   */
+  private static boolean mayWork(State state, Task task) {
+    if (task.state().isBefore(TaskState.ASSIGNED)) {
+      return task.isDesiredAlive();
+    }
+    return task.holdsNode() && (state.specOf(task).isFenced() || !isOnLostNode(state, task));
+  }
+
+  private static boolean isOnLostNode(State state, Task task) {
+    NodeId id = task.nodeId();
+    Node node = id == null ? null : state.node(id);
+    return id != null && (node == null || node.status().state() == Node.NodeState.DOWN);
+  }
+
+  /** Checks whether a run has ended because of its own code, and not because it has lost a node. */
+  private static boolean usesAttempt(State state, JobRun run, List<Task> tasks) {
+    return run.state() == JobRun.State.FAILED
+        ? tasks.stream().anyMatch(TaskEnds::isOwnFailure)
+        : run.state() == JobRun.State.TIMED_OUT
+            && tasks.stream()
+                .noneMatch(
+                    task ->
+                        task.status().reason() instanceof Reason.NodeLost
+                            || isOnLostNode(state, task));
+  }
+
+  private static String errorOf(State state, JobRun run, List<Task> tasks) {
+    return run.state() == JobRun.State.FAILED
+        ? WorkerReport.lastError(state, tasks).orElse(run.message())
+        : run.message();
+  }
+
+  private static void fail(Transaction tx, Service job, Entry entry, String error) {
+    QueuedRequest request = entry.request();
+    Retries retries = Retries.of(job.spec());
+    int failures = request.progress().failures() + 1;
+    boolean last = failures >= retries.attempts();
+    Progress failed = request.progress().failedWith(shortened(error), last);
+    RequestWrites.update(
+        tx,
+        entry.record(),
+        failed.waitingUntil(last ? failed.due() : tx.now().plus(retries.delayAfter(failures))));
+    if (last) {
+      LOG.warn(
+          "job={}: {} has failed in attempt {}, which was its last; it is kept until you retry or discard it",
+          job.qualifiedName(),
+          JobVariables.keyOf(request.id()),
+          failures);
+    }
+  }
+
+  private static String shortened(String error) {
+    int end = QueuedRequest.MAX_ERROR_LENGTH;
+    return error.length() <= end
+        ? error
+        : error.substring(0, Character.isLowSurrogate(error.charAt(end)) ? end - 1 : end) + "...";
+  }
+}

@@ -1,0 +1,29 @@
+package io.swarm4j.internal.queue;
+
+import io.swarm4j.model.RecordId;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/** Numbers the requests that one process enqueues. This class is thread-safe. */
+public final class RequestIds {
+  private final Time time;
+  private @Nullable Chance chance;
+  private long sequence;
+
+  public RequestIds(Time time) {
+    this.time = time;
+  }
+
+  /** Returns a random id, which does not repeat when a backup is restored. */
+  synchronized RecordId nextId() {
+    if (chance == null) {
+      chance = time.newChance();
+    }
+    return new RecordId(chance.nextLong(), chance.nextLong());
+  }
+
+  synchronized long nextSequence() {
+    return ++sequence;
+  }
+}

@@ -1,0 +1,139 @@
+package io.swarm4j.internal.queue;
+
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.store.internal.QueuedRequest.Progress;
+import io.swarm4j.store.internal.RequestQueue.Entry;
+import io.swarm4j.store.internal.RequestTable;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** Provides the changes that users make to stored requests. */
+public final class RequestWrites {
+  private RequestWrites() {}
+
+  public static boolean cancel(Transaction tx, String job, String key) {
+    StoredRecord waiting = waitingWithKey(tx, job, key);
+    if (waiting != null) {
+      tx.delete(waiting.id());
+    }
+    return waiting != null;
+  }
+
+  public static boolean reschedule(Transaction tx, String job, String key, Instant due) {
+    Instant checked = NewRequest.checkedDue(due);
+    StoredRecord waiting = waitingWithKey(tx, job, key);
+    if (waiting != null) {
+      update(tx, waiting, QueuedRequest.of(waiting).progress().waitingUntil(checked));
+    }
+    return waiting != null;
+  }
+
+  private static @Nullable StoredRecord waitingWithKey(State state, String job, String key) {
+    QueueReport.requireKnown(state, job);
+    StoredRecord holder = holderOf(state, job, NewRequest.checkedKey(key));
+    return holder != null && QueuedRequest.of(holder).progress().attempt() == null ? holder : null;
+  }
+
+  private static @Nullable StoredRecord holderOf(State state, String job, String key) {
+    return state.record(
+        RecordId.of(state.confinedTo(), RequestTable.kindOf(job), QueuedRequest.nameForKey(key)));
+  }
+
+  public static void retry(Transaction tx, String job, String id) {
+    Entry entry = find(tx, job, id);
+    QueuedRequest request = entry.request();
+    if (!request.hasFailed()) {
+      throw new ConflictException(
+          id + " of job " + job + " is still waiting or running, so it needs no retry");
+    }
+    StoredRecord holder = holderOf(tx, job, request.key());
+    if (holder != null) {
+      throw new ConflictException(
+          ConflictException.Kind.EXISTS,
+          id
+              + " of job "
+              + job
+              + " has the same key as "
+              + JobVariables.keyOf(QueuedRequest.of(holder).id())
+              + "; wait until that request has ended, or discard one of the two");
+    }
+    update(tx, entry.record(), Progress.dueAt(tx.now()));
+  }
+
+  public static void discard(Transaction tx, String job, String id) {
+    Entry entry = find(tx, job, id);
+    QueuedRequest.Attempt attempt = entry.request().progress().attempt();
+    if (attempt != null) {
+      throw new ConflictException(
+          id
+              + " of job "
+              + job
+              + " is running; cancel run "
+              + attempt.run()
+              + ", and wait until its tasks have ended");
+    }
+    tx.delete(entry.record().id());
+  }
+
+  private static Entry find(State state, String job, String id) {
+    RecordId parsed = JobVariables.requestWithKey(id);
+    Entry entry =
+        parsed == null ? null : RequestTable.of(state, state.confinedTo()).queue(job).get(parsed);
+    if (entry == null) {
+      throw new NotFoundException(
+          "job "
+              + job
+              + " has no request with the id "
+              + id
+              + "; it may have completed, so list the job's requests");
+    }
+    return entry;
+  }
+
+  /** Ends the attempts of the request whose run a user cancels. Does nothing for any other run. */
+  public static void giveUp(Transaction tx, Service job, JobRun run) {
+    Entry entry = RequestTable.attemptedBy(tx, job, run);
+    if (entry != null) {
+      update(
+          tx,
+          entry.record(),
+          entry
+              .request()
+              .progress()
+              .failedWith("run " + run.iteration() + " was cancelled on request", true));
+    }
+  }
+
+  /**
+   * Removes a service and the requests for its name. Only an explicit removal may call this method,
+   * because a deployment that omits a job must keep its requests.
+   */
+  public static void removeWithRequests(Transaction tx, Service service) {
+    tx.put(service.withRemoved(tx.now()));
+    if (service.spec().mode().isJob()) {
+      tx.in(service.scope())
+          .records(RequestTable.kindOf(service.name()))
+          .forEach(request -> tx.delete(request.id()));
+    }
+  }
+
+  /**
+   * Stores the progress of a request, and renames its record if the request takes or frees a key.
+   */
+  static void update(Transaction tx, StoredRecord stored, Progress progress) {
+    StoredRecord next = QueuedRequest.of(stored).with(progress).toRecord(stored.scope());
+    if (!next.id().equals(stored.id())) {
+      tx.delete(stored.id());
+    }
+    tx.put(next);
+  }
+}
