@@ -116,7 +116,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
     StoreTransaction tx =
         new StoreTransaction(Tables.EMPTY, revision, Instant.EPOCH, Integer.MAX_VALUE);
     for (StoreObject object : objects) {
-      tx.write(object, null);
+      tx.write(tx.sharingParts(object, null), null);
       tx.journal.clear();
     }
     return tx.result();
@@ -174,9 +174,7 @@ public final class StoreTransaction extends StateReader implements Transaction {
   private long growth(Change change) {
     StoreObject before = change.before();
     boolean counted = before != null && before.meta().version() == revision;
-    return change.after() == null
-        ? 0
-        : EntrySize.of(change.after()) - (counted ? EntrySize.of(before) : 0);
+    return change.after() == null ? 0 : EntrySize.growth(counted ? before : null, change.after());
   }
 
   private void requireRoom(int bytes) {

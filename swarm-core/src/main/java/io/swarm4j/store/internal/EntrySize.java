@@ -1,12 +1,18 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Check;
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.codec.RecordCodec;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,5 +125,27 @@ public final class EntrySize {
   private static boolean isSmallChange(Change change) {
     return (change.before() != null || change.after() instanceof Task)
         && of(change.after()) - of(change.before()) < 1024;
+  }
+
+  /**
+   * Returns about how many bytes longer one version of an object is than another. One transaction
+   * can start and end many runs of a job, so only the runs that differ are encoded.
+   */
+  public static long growth(@Nullable StoreObject before, StoreObject after) {
+    if (before instanceof Service was
+        && after instanceof Service now
+        && was.job() != null
+        && now.job() != null
+        && now.withJob(was.job()).equals(was)) {
+      return ofStatus(now.job(), was.job()) - ofStatus(was.job(), now.job());
+    }
+    return of(after) - of(before);
+  }
+
+  private static long ofStatus(JobStatus status, JobStatus other) {
+    Set<JobRun> shared = Collections.newSetFromMap(new IdentityHashMap<>(other.runs().size()));
+    shared.addAll(other.runs());
+    List<JobRun> own = status.runs().stream().filter(run -> !shared.contains(run)).toList();
+    return Encoder.CODEC.encode(JobStatus.class, status.withRuns(own)).length;
   }
 }

@@ -25,10 +25,8 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
@@ -168,9 +166,10 @@ final class OwnTasks implements AgentListener, AutoCloseable {
     if (view.tasksOf(known.serviceId()).size() == 1) {
       gone.add(known.serviceId());
     }
-    Set<Network> others = new HashSet<>();
-    networks.values().forEach(others::addAll);
-    used.stream().filter(each -> !others.contains(each)).map(Network::id).forEach(gone::add);
+    used.stream()
+        .filter(each -> networks.values().stream().noneMatch(others -> others.contains(each)))
+        .map(Network::id)
+        .forEach(gone::add);
     change(List.of(), gone);
   }
 
