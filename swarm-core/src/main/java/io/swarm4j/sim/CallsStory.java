@@ -2,8 +2,10 @@ package io.swarm4j.sim;
 
 import io.swarm4j.assembly.internal.SimulatedCallers;
 import io.swarm4j.assembly.internal.SimulatedCallers.Action;
+import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.time.Chance;
@@ -34,6 +36,15 @@ final class CallsStory extends Story {
           Action.ADD_LINE,
           Action.CLAIM,
           Action.WATCH);
+  private static final List<Action> OF_QUEUES =
+      List.of(
+          Action.ENQUEUE,
+          Action.ENQUEUE_FOR_LATER,
+          Action.ENQUEUE_SHARED_KEY,
+          Action.CANCEL_REQUEST,
+          Action.POSTPONE_REQUEST,
+          Action.RETRY_REQUEST,
+          Action.CANCEL_ATTEMPT);
   private static final int EPISODES = 6;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration BETWEEN_EPISODES = Duration.ofSeconds(15);
@@ -44,6 +55,7 @@ final class CallsStory extends Story {
    */
   private static final Duration TO_RECOVER = Duration.ofMinutes(6);
 
+  private final boolean enqueues;
   private int numbers;
 
   /**
@@ -52,8 +64,9 @@ final class CallsStory extends Story {
    */
   private @Nullable Run run;
 
-  private CallsStory(Plan plan, Chance chance) {
+  private CallsStory(Plan plan, Chance chance, boolean enqueues) {
     super(plan, chance);
+    this.enqueues = enqueues;
   }
 
   static Scenario scenario() {
@@ -64,7 +77,57 @@ final class CallsStory extends Story {
             swarm
                 .workers(1)
                 .image(SimulatedCallers.CALLED_JOB, SimulatedImage.exits(Duration.ofSeconds(1), 0)),
-        (plan, chance) -> new CallsStory(plan, chance).write());
+        (plan, chance) -> new CallsStory(plan, chance, false).write());
+  }
+
+  /**
+   * Returns the variant whose programs enqueue requests for a job that often fails and stops
+   * slowly.
+   */
+  static Scenario withQueue() {
+    SimulatedImage brief = SimulatedImage.exits(Duration.ofSeconds(1), 0);
+    SimulatedImage unreliable =
+        SimulatedImage.exits(Duration.ofSeconds(4), 0).withStartFailure(0.3).withIgnoresStop(true);
+    return new Scenario(
+        "queue",
+        "enqueued requests with keys, due times and retries under lost answers, lost nodes, a stop of all and a wrong clock",
+        swarm ->
+            swarm
+                .workers(1)
+                .image(SimulatedCallers.CALLED_JOB, brief)
+                .image(SimulatedCallers.QUEUED_JOB, unreliable),
+        (plan, chance) -> new CallsStory(plan, chance, true).write());
+  }
+
+  private void createQueuedJob() {
+    ServiceSpec job = ServiceSpec.of(SimulatedCallers.QUEUED_JOB, SimulatedCallers.QUEUED_JOB);
+    RestartPolicy retries =
+        RestartPolicy.builder().maxAttempts(2).delay(Duration.ofMillis(100)).build();
+    Duration deadline = Duration.ofSeconds(any(List.of(2, 6, 600)));
+    create(
+        job.withTask(job.task().withRestart(retries))
+            .withMode(new ServiceMode.ReplicatedJob(1, 1))
+            .withDisconnect(new DisconnectPolicy.Fence(Duration.ZERO))
+            .withJob(
+                JobPolicy.builder()
+                    .onRequest(true)
+                    .required(Set.of("id"))
+                    .concurrentRuns(4)
+                    .keepRuns(1)
+                    .deadline(deadline)
+                    .build()));
+  }
+
+  /** Cuts off the worker or powers off all managers while requests run. */
+  private void loseNodes() {
+    burst(at);
+    Duration from = at.plusMillis(chance.nextInt(3_000));
+    at = from.plusSeconds(1 + chance.nextInt(40));
+    if (chance.withProbability(0.5)) {
+      plan.during(from, at, InjectedFault.isolation("w1"));
+    } else {
+      MANAGERS.forEach(name -> plan.during(from, at, InjectedFault.powerOff(name)));
+    }
   }
 
   private void write() {
@@ -79,13 +142,17 @@ final class CallsStory extends Story {
                 .concurrentRuns(2)
                 .keepRuns(1)
                 .build()));
+    if (enqueues) {
+      createQueuedJob();
+    }
     plan.at(at, "programs start beside the managers", this::on);
     for (int i = 0; i < EPISODES; i++) {
       at = at.plus(BETWEEN_EPISODES);
-      switch (chance.nextInt(6)) {
+      switch (chance.nextInt(enqueues ? 8 : 6)) {
         case 0, 1 -> loseAnswers();
         case 2 -> cancelWrite();
         case 3 -> wrongClock(job);
+        case 6, 7 -> loseNodes();
         default -> anyFault();
       }
     }
@@ -106,7 +173,7 @@ final class CallsStory extends Story {
     act(at, deaf, Action.PUT_ORDER);
     at = at.plusSeconds(1);
     Duration end = at.plusSeconds(chance.withProbability(0.2) ? 200 : 16 + chance.nextInt(12));
-    act(at, deaf, any(List.of(Action.CALL, Action.RUN)));
+    act(at, deaf, any(enqueues ? OF_QUEUES : List.of(Action.CALL, Action.RUN)));
     // The fault starts just after the request has been sent, so that the response is lost.
     plan.during(at.plusNanos(1_000), end, InjectedFault.deafness(deaf));
 
@@ -199,7 +266,7 @@ final class CallsStory extends Story {
   private void burst(Duration from) {
     MANAGERS.forEach(name -> act(from, name, Action.CLAIM));
     for (int i = 0; i < 8; i++) {
-      act(from.plusMillis(chance.nextInt(40)), any(MANAGERS), any(ANY_TIME));
+      act(from.plusMillis(chance.nextInt(40)), any(MANAGERS), any(enqueues ? OF_QUEUES : ANY_TIME));
     }
   }
 
@@ -242,8 +309,22 @@ final class CallsStory extends Story {
               ? factory.callers(cluster.time(), cluster.supervision()::breach)
               : null;
       if (callers != null) {
-        cluster.supervision().onCommit(callers::committed);
+        SimulatedCallers checks = callers;
+        cluster
+            .supervision()
+            .onCommit(
+                commit -> {
+                  checks.committed(commit);
+                  checks.running(environments(cluster));
+                });
       }
+    }
+
+    private static List<Map<String, String>> environments(SimulatedCluster cluster) {
+      return cluster.machines().stream()
+          .map(cluster::runtime)
+          .flatMap(runtime -> runtime.runningTasks().stream().map(runtime::env))
+          .toList();
     }
 
     void poll() {

@@ -71,6 +71,7 @@ public final class Scenarios {
             WritersStory.scenario(),
             TransactionsStory.scenario(),
             CallsStory.scenario(),
+            CallsStory.withQueue(),
             releases(),
             tenants(),
             ClockStory.during(workloads()),

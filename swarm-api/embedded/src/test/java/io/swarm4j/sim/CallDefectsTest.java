@@ -8,10 +8,14 @@ import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.api.CallQueue;
 import io.swarm4j.internal.assembly.CallInvariants;
 import io.swarm4j.internal.assembly.ReplicaBackend;
+import io.swarm4j.internal.assembly.RequestLedger;
 import io.swarm4j.internal.assembly.ScenarioClients;
+import io.swarm4j.internal.queue.RequestStarter;
 import io.swarm4j.internal.records.Receipts;
+import io.swarm4j.model.JobRun;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.JobScheduler;
 import io.swarm4j.orchestrator.Reconciler;
@@ -19,7 +23,9 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Time;
 import io.swarm4j.write.internal.RequestContext;
@@ -38,6 +44,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -135,6 +142,66 @@ class CallDefectsTest {
         sound -> sound instanceof JobScheduler ? new TrustsItsClock(sound) : sound);
   }
 
+  @Test
+  void aQueueThatTrustsTheLeadersClockIsFound() {
+    assertFoundInQueue(RequestLedger.NOT_EARLY, TrustsItsClock::new);
+  }
+
+  @Test
+  void aQueueThatDropsARequestWhoseRunHasFailedIsFound() {
+    assertFoundInQueue(
+        RequestLedger.KEPT,
+        sound -> new SettlesWrongly(sound, (tx, stored) -> tx.delete(stored.id())));
+  }
+
+  @Test
+  void aRetryThatDoesNotAwaitTheFormerAttemptIsFound() {
+    assertFoundInQueue(
+        RequestLedger.ONE_HOLDER,
+        sound ->
+            new SettlesWrongly(
+                sound,
+                (tx, stored) -> {
+                  QueuedRequest request = QueuedRequest.of(stored);
+                  tx.put(request.with(QueuedRequest.Progress.dueAt(null)).toRecord(""));
+                }));
+  }
+
+  /** Applies a defect to each request as soon as its run has timed out. */
+  private record SettlesWrongly(Reconciler sound, BiConsumer<Transaction, StoredRecord> defect)
+      implements Reconciler {
+    @Override
+    public void begin(Control control, Transaction tx) {
+      sound.begin(control, tx);
+    }
+
+    @Override
+    public void reconcile(List<Change> changes, Transaction tx) {
+      Service job = tx.serviceNamed(SimulatedCallers.QUEUED_JOB);
+      if (job != null && job.job() != null) {
+        job.job().runs().stream()
+            .filter(run -> run.state() == JobRun.State.TIMED_OUT)
+            .flatMap(run -> Stream.ofNullable(RequestTable.attemptedBy(tx, job, run)))
+            .forEach(entry -> defect.accept(tx, entry.record()));
+      }
+      sound.reconcile(changes, tx);
+    }
+
+    @Override
+    public void end() {
+      sound.end();
+    }
+  }
+
+  private static void assertFoundInQueue(String invariant, UnaryOperator<Reconciler> defect) {
+    assertFound(
+        new Engine(
+            invariant,
+            backend -> backend,
+            sound -> sound instanceof RequestStarter ? defect.apply(sound) : sound),
+        CallsStory.withQueue());
+  }
+
   private static void assertFound(String invariant, Function<ReplicaBackend, StateAccess> access) {
     assertFound(invariant, access, sound -> sound);
   }
@@ -143,15 +210,18 @@ class CallDefectsTest {
       String invariant,
       Function<ReplicaBackend, StateAccess> access,
       UnaryOperator<Reconciler> component) {
-    Simulation simulation =
-        new Simulation(new Engine(invariant, access, component), CallsStory.scenario());
+    assertFound(new Engine(invariant, access, component), CallsStory.scenario());
+  }
+
+  private static void assertFound(Engine engine, Scenario scenario) {
+    Simulation simulation = new Simulation(engine, scenario);
 
     assertThat(
             LongStream.rangeClosed(1, SEEDS)
                 .mapToObj(seed -> simulation.run(seed).violation())
                 .filter(Objects::nonNull)
                 .findFirst())
-        .hasValueSatisfying(found -> assertThat(found.invariant()).isEqualTo(invariant));
+        .hasValueSatisfying(found -> assertThat(found.invariant()).isEqualTo(engine.invariant()));
   }
 
   /** Reports only one of the story's invariants, because a defect can break several. */

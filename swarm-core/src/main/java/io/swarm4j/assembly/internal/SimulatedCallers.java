@@ -6,6 +6,8 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
 import io.swarm4j.write.internal.Forwarder;
 import io.swarm4j.write.internal.ReadBarrier;
+import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
@@ -18,6 +20,9 @@ public interface SimulatedCallers {
 
   /** The name of a job that runs on a schedule. */
   String SCHEDULED_JOB = "tick";
+
+  /** The name of the fenced job for which the programs enqueue requests. */
+  String QUEUED_JOB = "mail";
 
   /**
    * Creates the simulated client programs. The programs use the public Java API, on which the core
@@ -65,7 +70,17 @@ public interface SimulatedCallers {
      * Starts a write and cancels it after one second. This action must be used only while the
      * program's manager is isolated from the other managers.
      */
-    CANCELLED_WRITE
+    CANCELLED_WRITE,
+    ENQUEUE,
+    /** Enqueues a request with a due time and a key of its own. */
+    ENQUEUE_FOR_LATER,
+    /** Enqueues a request with a key that all programs use. */
+    ENQUEUE_SHARED_KEY,
+    CANCEL_REQUEST,
+    POSTPONE_REQUEST,
+    RETRY_REQUEST,
+    /** Cancels the run of a request. */
+    CANCEL_ATTEMPT
   }
 
   /**
@@ -91,6 +106,9 @@ public interface SimulatedCallers {
    * commit's timestamp is the simulator's true time, unaffected by any clock skew.
    */
   void committed(Commit commit);
+
+  /** Receives the environments of all tasks that the machines are running now. */
+  void running(List<Map<String, String>> environments);
 
   /**
    * Checks the invariants that must hold at the end of the scenario, when all faults have ended and

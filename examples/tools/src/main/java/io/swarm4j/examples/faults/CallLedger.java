@@ -32,6 +32,7 @@ final class CallLedger {
 
   private final Set<String> seen = new HashSet<>();
   private final List<String> found = new ArrayList<>();
+  private final EnqueuedRequests enqueued = new EnqueuedRequests();
   private boolean restored;
   private int unknown;
 
@@ -53,7 +54,7 @@ final class CallLedger {
       }
       case "seen/2" -> seen(member, words[1]);
       case "failed/2" -> unknown += words[1].equals("OutcomeUnknownException") ? 1 : 0;
-      default -> {}
+      default -> enqueued.handle(words);
     }
   }
 
@@ -90,7 +91,7 @@ final class CallLedger {
     }
   }
 
-  private static Instant began(String id) {
+  static Instant began(String id) {
     return Instant.parse(id.substring(id.indexOf('@') + 1));
   }
 
@@ -98,8 +99,20 @@ final class CallLedger {
    * Records that a backup was restored. A restore discards confirmed writes, so a new watch that
    * first reports an overwritten value no longer counts as a violation.
    */
-  synchronized void restored() {
+  synchronized void restored(Instant backup, Instant now) {
     restored = true;
+    enqueued.restored(backup, now);
+  }
+
+  /**
+   * Returns the requests that were enqueued before the given time and have no known outcome.
+   *
+   * @param failed the requests that the swarm lists as failed, separated by spaces
+   */
+  synchronized List<String> unfinishedRequests(Instant before, String failed) {
+    List<String> open = enqueued.open(before);
+    open.removeAll(List.of(failed.split(" ")));
+    return open;
   }
 
   /**
@@ -119,6 +132,7 @@ final class CallLedger {
   /** Returns a description of each violated guarantee that has been found so far. */
   synchronized List<String> violations() {
     List<String> all = new ArrayList<>(found);
+    all.addAll(enqueued.violations());
     interruptedAt.forEach(
         (value, ended) -> {
           String overwritten = predecessors.get(value);
@@ -143,6 +157,7 @@ final class CallLedger {
         + confirmedAt.size()
         + " writes were confirmed and "
         + interruptedAt.size()
-        + " interrupted";
+        + " interrupted; "
+        + enqueued.report();
   }
 }

@@ -163,6 +163,7 @@ final class ClusterRun implements AutoCloseable {
       }
       Instant end = Instant.now();
       cluster.await("the scheduled runs until " + end, () -> cluster.resource().hasRunSince(end));
+      cluster.awaitRequests(end);
     } catch (IllegalStateException | IOException stuck) {
       found.add(String.valueOf(stuck.getMessage()));
     }
@@ -253,7 +254,7 @@ final class ClusterRun implements AutoCloseable {
     cluster.loseDisksOfAddedMembers();
     cluster.resource().restored(backedUp.minus(failover), Instant.now());
     cluster.notes().restored(backedUp, Instant.now());
-    cluster.ledger().restored();
+    cluster.ledger().restored(backedUp, Instant.now());
     cluster.restart(others.get(0), backup);
     for (int other : others.subList(1, others.size())) {
       cluster.restart(other);

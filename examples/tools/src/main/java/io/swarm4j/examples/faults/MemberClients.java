@@ -1,6 +1,7 @@
 package io.swarm4j.examples.faults;
 
 import io.swarm4j.Call;
+import io.swarm4j.JobRequest;
 import io.swarm4j.Records;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.RecordId;
@@ -9,16 +10,19 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Generates client load inside a {@link MemberProgram}. The clients call a job, write records that
- * are owned by another record, watch a record, and interrupt slow writes. They print what they
- * observe, and {@link CallLedger} checks that output.
+ * Generates client load inside a {@link MemberProgram}. The clients call a job, enqueue requests,
+ * write records that are owned by another record, watch a record, and interrupt slow writes. They
+ * print what they observe, and {@link CallLedger} checks that output.
  */
 final class MemberClients {
   static final String JOB = "pay";
+  static final String QUEUED_JOB = "mail";
   static final String NOTES = "note";
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -51,6 +55,7 @@ final class MemberClients {
     MemberClients clients = new MemberClients(swarm, member);
     clients.watch();
     repeat("calls", clients::call);
+    repeat("requests", clients::enqueue);
     repeat("orders", clients::order);
     repeat("cursor", clients::moveCursor);
     repeat("notes", clients::note);
@@ -63,6 +68,55 @@ final class MemberClients {
   static String pay(Call call) {
     System.out.println("paid " + call.parameter("id") + " " + call.key());
     return call.parameter("id");
+  }
+
+  /**
+   * Implements the enqueued job. Every fourth attempt fails, so some requests use up their
+   * attempts.
+   */
+  static String mail(Call call) throws InterruptedException {
+    String id = call.parameter("id");
+    System.out.println("paid " + id + " " + call.key());
+    for (int step = 0; step < 2; step++) {
+      // The time is taken first, so it lies within the lease even if the process is paused here.
+      Instant now = Instant.now();
+      if (!call.isHeld()) {
+        return "";
+      }
+      System.out.println("holds " + id + " " + call.token() + " " + now);
+      Thread.sleep(100);
+    }
+    if (ThreadLocalRandom.current().nextInt(4) == 0) {
+      throw new IllegalStateException("an attempt fails on purpose");
+    }
+    System.out.println("mailed " + id);
+    return "";
+  }
+
+  /** Returns the requests that are listed as failed, separated by spaces. */
+  static String failedRequests(Swarm swarm) {
+    List<String> ids = new ArrayList<>();
+    List<JobRequest> page = List.of();
+    do {
+      String after = page.isEmpty() ? null : page.get(page.size() - 1).cursor();
+      page = swarm.jobs().requests(QUEUED_JOB, JobRequest.State.FAILED, after, 1_000);
+      page.forEach(request -> ids.add(request.parameters().get("id")));
+    } while (!page.isEmpty());
+    return String.join(" ", ids);
+  }
+
+  private void enqueue() {
+    String id = "queued-" + newId();
+    int kind = ThreadLocalRandom.current().nextInt(3);
+    Instant due = kind == 0 ? null : Instant.now().plusSeconds(5);
+    swarm.jobs().enqueue(QUEUED_JOB, Map.of("id", id), due, due == null ? null : id).orElseThrow();
+    System.out.println(
+        "enqueued " + id + " " + (due == null ? Instant.EPOCH : due) + " " + Instant.now());
+    if (kind == 2) {
+      System.out.println("cancelling " + id);
+      boolean cancelled = swarm.jobs().cancelRequest(QUEUED_JOB, id);
+      System.out.println("cancelled " + id + " " + cancelled + " " + Instant.now());
+    }
   }
 
   private interface Step {

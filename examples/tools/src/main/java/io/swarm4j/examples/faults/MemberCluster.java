@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -555,5 +556,19 @@ public final class MemberCluster implements AutoCloseable {
   @Override
   public void close() {
     members.forEach(ManagerProcess::close);
+  }
+
+  /**
+   * Waits until each request from before the given time has completed, is cancelled or has failed.
+   */
+  void awaitRequests(Instant before) throws InterruptedException {
+    Supplier<List<String>> open =
+        () -> ledger.unfinishedRequests(before, process(1).ask("failed-requests"));
+    try {
+      await("the enqueued requests", () -> open.get().isEmpty());
+    } catch (IllegalStateException timeout) {
+      throw new IllegalStateException(
+          "these confirmed requests have no outcome: " + open.get(), timeout);
+    }
   }
 }

@@ -89,6 +89,13 @@ final class MemberProgram {
     if (pause > 0) {
       workers.scheduled("report", "*/" + period + " * * * * *", MemberProgram::report);
       workers.job(MemberClients.JOB, List.of("id"), MemberClients::pay);
+      workers
+          .job(MemberClients.QUEUED_JOB, List.of("id"), MemberClients::mail)
+          .customize(
+              MemberClients.QUEUED_JOB,
+              spec ->
+                  spec.withTask(
+                      spec.task().withRestart(spec.task().effectiveRestart().withMaxAttempts(1))));
     }
     return workers.build();
   }
@@ -159,6 +166,7 @@ final class MemberProgram {
             node.swarm().records(MemberClients.NOTES, Records.Codec.TEXT).list().stream()
                 .map(note -> note.name())
                 .collect(Collectors.joining(" "));
+        case "failed-requests" -> MemberClients.failedRequests(node.swarm());
         case "voters" ->
             String.valueOf(
                 node.swarm().nodes().list().stream()

@@ -54,4 +54,29 @@ class CallLedgerTest {
 
     assertThat(ledger.violations()).singleElement().asString().contains("had been overwritten");
   }
+
+  @Test
+  void aConfirmedRequestIsUnfinishedUntilItCompletesFailsOrIsCancelled() {
+    Stream.of("a", "b", "c", "d")
+        .forEach(id -> print("m1", "enqueued " + id + " " + at(0) + " " + at(1)));
+    print("m2", "mailed a", "cancelling b", "cancelling d", "cancelled d false " + at(2));
+
+    assertThat(ledger.unfinishedRequests(Instant.parse(at(5)), "c")).containsExactly("d");
+  }
+
+  @Test
+  void twoHoldersAnEarlyStartAndARunAfterACancellationAreFound() {
+    print(
+        "m1",
+        "holds a 1 " + at(1),
+        "holds a 1 " + at(3),
+        "enqueued b " + at(9) + " " + at(1),
+        "cancelled c true " + at(2));
+    print("m2", "holds a 2 " + at(2), "holds b 3 " + at(4), "holds c 4 " + at(3));
+
+    assertThat(ledger.violations())
+        .hasSize(3)
+        .asString()
+        .contains("a had two holders", "b started before", "c ran after");
+  }
 }

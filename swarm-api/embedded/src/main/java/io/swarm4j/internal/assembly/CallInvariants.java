@@ -1,5 +1,6 @@
 package io.swarm4j.internal.assembly;
 
+import io.swarm4j.assembly.internal.SimulatedCallers;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.NotFoundException;
@@ -69,7 +70,9 @@ public final class CallInvariants {
   void committed(Commit commit) {
     revision = commit.revision();
     for (Change change : commit.changes()) {
-      if (change.after() instanceof Service job && job.job() != null) {
+      if (change.after() instanceof Service job
+          && job.job() != null
+          && !job.name().equals(SimulatedCallers.QUEUED_JOB)) {
         int last =
             change.before() instanceof Service was && was.job() != null ? was.job().iteration() : 0;
         job.job().runs().stream()

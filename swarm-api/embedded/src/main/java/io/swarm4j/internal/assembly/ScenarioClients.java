@@ -53,6 +53,7 @@ public final class ScenarioClients implements SimulatedCallers {
 
   private final Time time;
   private final CallInvariants invariants;
+  private final RequestLedger requests;
   private final Function<ReplicaBackend, StateAccess> access;
 
   /**
@@ -66,6 +67,7 @@ public final class ScenarioClients implements SimulatedCallers {
       Time time, BiConsumer<String, String> breach, Function<ReplicaBackend, StateAccess> access) {
     this.time = time;
     this.invariants = new CallInvariants(breach);
+    this.requests = new RequestLedger(time, breach);
     this.access = access;
   }
 
@@ -77,11 +79,18 @@ public final class ScenarioClients implements SimulatedCallers {
   @Override
   public void committed(Commit commit) {
     invariants.committed(commit);
+    requests.committed(commit);
+  }
+
+  @Override
+  public void running(List<Map<String, String>> environments) {
+    requests.running(environments);
   }
 
   @Override
   public void atRest(View view) {
     invariants.atRest(view);
+    requests.atRest(view);
   }
 
   static long holders(State state, String name) {
@@ -168,6 +177,13 @@ public final class ScenarioClients implements SimulatedCallers {
                 id, records(hooked, CLAIM).putting(id, "name " + number / CLAIMS_PER_NAME).start());
         case WATCH -> watch();
         case CANCELLED_WRITE -> cancelWrite(id);
+        case ENQUEUE -> expect(id, requests.enqueue(host, id, null));
+        case ENQUEUE_FOR_LATER -> expect(id, requests.enqueueForLater(host, number));
+        case ENQUEUE_SHARED_KEY -> expect(id, requests.enqueue(host, id, "shared"));
+        case CANCEL_REQUEST -> expect(id, requests.cancel(host, number));
+        case POSTPONE_REQUEST -> expect(id, requests.postpone(host, number));
+        case RETRY_REQUEST -> expect(id, requests.retry(host));
+        case CANCEL_ATTEMPT -> expect(id, requests.cancelAttempt(host));
       }
     }
 
