@@ -63,7 +63,10 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <conscrypt.version>2.5.2</conscrypt.version>
+    <db-scheduler.version>16.7.1</db-scheduler.version>
     <docker-java.version>3.7.1</docker-java.version>
+    <hikaricp.version>5.1.0</hikaricp.version>
+    <postgresql.version>42.7.13</postgresql.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot4.version>4.0.10</spring-boot4.version>
     <spring-web.version>6.2.19</spring-web.version>
@@ -569,6 +572,21 @@
         <groupId>org.openjdk.jmh</groupId>
         <artifactId>jmh-core</artifactId>
         <version>${jmh.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.kagkarlsson</groupId>
+        <artifactId>db-scheduler</artifactId>
+        <version>${db-scheduler.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikaricp.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -21,6 +21,7 @@ enum Benchmark {
   TRANSACT(CommitBench::transactions, Program.ETCD),
   READ(ReadBench::run, Program.ETCD),
   CLUSTER(ClusterBench::run, Program.ETCD, Program.KILL),
+  QUEUE(QueueBench::run, Program.POSTGRESQL),
   SNAPSHOT(SnapshotBench::run),
   FAILOVER(FailoverBench::run),
   HANDOVER(HandoverBench::run),
@@ -66,6 +67,7 @@ enum Benchmark {
   boolean isOnRequest() {
     return this == DOCKER
         || this == CLUSTER
+        || this == QUEUE
         || this == NODE
         || this == FOOTPRINT
         || this == FAILOVER

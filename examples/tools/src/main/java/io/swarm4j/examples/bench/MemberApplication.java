@@ -119,7 +119,7 @@ final class MemberApplication {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  private static long liveHeap() {
+  static long liveHeap() {
     // The serial collector leaves some dead objects in place, except in every fourth collection.
     long least = Long.MAX_VALUE;
     for (int i = 0; i < 4; i++) {

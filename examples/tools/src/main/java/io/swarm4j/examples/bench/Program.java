@@ -21,6 +21,7 @@ record Program(String file, String debianPackage) {
   static final Program NGINX = new Program("/usr/sbin/nginx", "nginx-light");
   static final Program NGINX_STREAM =
       new Program("/usr/lib/nginx/modules/ngx_stream_module.so", "libnginx-mod-stream");
+  static final Program POSTGRESQL = new Program(onPath("pg_config"), "postgresql");
   static final Program SS = new Program(onPath("ss"), "iproute2");
   static final Program WRK = new Program("/usr/bin/wrk", "wrk");
 
