@@ -76,6 +76,7 @@
     <immutables.version>2.12.3</immutables.version>
     <jackson.version>2.23.0</jackson.version>
     <jackson3.version>3.3.0</jackson3.version>
+    <jakarta-rest.version>3.1.0</jakarta-rest.version>
     <jmh.version>1.37</jmh.version>
     <jol.version>0.17</jol.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -537,6 +538,11 @@
         <groupId>org.springframework</groupId>
         <artifactId>spring-web</artifactId>
         <version>${spring-web.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>jakarta.ws.rs</groupId>
+        <artifactId>jakarta.ws.rs-api</artifactId>
+        <version>${jakarta-rest.version}</version>
       </dependency>
 
       <!-- compile time only -->
