@@ -28,6 +28,11 @@ public interface Relays {
   void covers(TaskId task);
 
   /**
+   * Reports that a container has a {@code network_mode} whose network the swarm does not control.
+   */
+  void hasForeignNetwork(TaskId task);
+
+  /**
    * Registers the addresses to which a task may connect without passing through the fault-injecting
    * relays. A runtime calls this method if it cannot redirect the task's traffic, but knows the
    * possible destinations.

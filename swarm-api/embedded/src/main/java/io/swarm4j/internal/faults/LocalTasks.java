@@ -43,6 +43,8 @@ final class LocalTasks {
   private final Map<String, Set<String>> slotsByName = new ConcurrentHashMap<>();
 
   private final Set<TaskId> covered = ConcurrentHashMap.newKeySet();
+
+  private final Set<TaskId> foreign = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> relayed = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> resolving = ConcurrentHashMap.newKeySet();
   private final Map<TaskId, Supplier<Map<InetSocketAddress, String>>> destinations =
@@ -87,7 +89,7 @@ final class LocalTasks {
   private void ended(LocalTask task) {
     onEnd.forEach(listener -> listener.accept(task));
     if (live.remove(task.id(), task)) {
-      List.of(covered, relayed, resolving).forEach(set -> set.remove(task.id()));
+      List.of(covered, foreign, relayed, resolving).forEach(set -> set.remove(task.id()));
       destinations.remove(task.id());
       disks.remove(task.id());
     }
@@ -151,9 +153,11 @@ final class LocalTasks {
 
   /** Checks whether a task is a container on the network of the host or of a foreign container. */
   boolean hasForeignNetwork(LocalTask task) {
-    return disks.containsKey(task.id())
-        && !covered.contains(task.id())
-        && !destinations.containsKey(task.id());
+    return foreign.contains(task.id());
+  }
+
+  void markForeignNetwork(TaskId id) {
+    foreign.add(id);
   }
 
   void calls(TaskId id, Supplier<Map<InetSocketAddress, String>> known) {

@@ -224,6 +224,11 @@ final class TaskRelays implements BackendRelays {
     }
 
     @Override
+    public void hasForeignNetwork(TaskId task) {
+      tasks.markForeignNetwork(task);
+    }
+
+    @Override
     public void calls(TaskId task, Supplier<Map<InetSocketAddress, String>> destinations) {
       tasks.calls(task, destinations);
     }

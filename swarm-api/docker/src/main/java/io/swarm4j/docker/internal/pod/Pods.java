@@ -246,8 +246,13 @@ final class Pods {
     if (own != null) {
       own.addresses().values().forEach(address -> byAddress.put(address, pod));
     }
-    boolean onHost = namespace != null && namespace.bridge().isOnHost();
-    if (faults == null || onHost || !(task.names() instanceof Relays relays)) {
+    if (faults == null || !(task.names() instanceof Relays relays)) {
+      return;
+    }
+    if (namespace == null
+        ? !PodPlan.of(task).networkMode().equals("none")
+        : namespace.bridge().isOnHost()) {
+      relays.hasForeignNetwork(task.task().id());
       return;
     }
     if (own != null) {
@@ -255,9 +260,7 @@ final class Pods {
     } else if (namespace != null) {
       faults.share(task.task().id(), namespace.helper());
     }
-    if (namespace != null || PodPlan.of(task).networkMode().equals("none")) {
-      relays.covers(task.task().id());
-    }
+    relays.covers(task.task().id());
   }
 
   /**
