@@ -22,6 +22,8 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
   /** Whether this is the first run of its test, which alone prints the stack's warnings. */
   private final boolean isFirst;
 
+  private volatile boolean tookParameter;
+
   SimulatedRun(SwarmTest test, long seed, boolean isFirst) {
     super(test);
     this.isFirst = isFirst;
@@ -56,6 +58,14 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
   }
 
   @Override
+  void beforeClose(SimulatedSwarm running, ExtensionContext context) {
+    if (isFirst) {
+      IneffectiveUses.checkSimulation(
+          test(), context.getRequiredTestMethod().getName(), tookParameter);
+    }
+  }
+
+  @Override
   void close(SimulatedSwarm running) {
     running.close();
   }
@@ -73,6 +83,7 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
 
   @Override
   Map<Class<?>, Supplier<Object>> parameters(SimulatedSwarm running) {
+    tookParameter = true;
     return Map.of(
         Swarm.class,
         running::swarm,

@@ -150,6 +150,9 @@ public final class SwarmExtension
 
   @Override
   public void beforeAll(ExtensionContext context) {
+    if (Contexts.annotation(context).isPresent()) {
+      IneffectiveUses.checkNestedClasses(context.getRequiredTestClass());
+    }
     shared(context)
         .ifPresent(
             swarm -> {

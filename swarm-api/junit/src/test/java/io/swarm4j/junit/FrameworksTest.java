@@ -299,4 +299,42 @@ class FrameworksTest {
             });
     return failures;
   }
+
+  @SwarmTest(kind = IN_JVM, workers = 0)
+  static class Outer {
+    @Test
+    void hasASwarm() {}
+
+    @SwarmTest(stack = "scopes.yml", seeds = 2)
+    void expectsServers() {}
+
+    @SwarmTest(stack = "scopes.yml")
+    void simulatesOnPurpose(Swarm swarm) {}
+
+    static class Forgotten {
+      @Test
+      void hasNoSwarm() {}
+    }
+
+    static class Inheriting extends Outer {}
+
+    static class WithoutTests {}
+  }
+
+  @Test
+  void anAnnotationThatStartsNoServerForATestWarnsOnce() {
+    PrintStream err = System.err;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(printed, true, UTF_8));
+    try {
+      assertThat(run(false, Outer.class)).isEmpty();
+    } finally {
+      System.setErr(err);
+    }
+
+    assertThat(printed.toString(UTF_8).lines().filter(line -> line.contains("@SwarmTest")))
+        .satisfiesExactly(
+            nested -> assertThat(nested).contains("Forgotten", "@Nested"),
+            simulated -> assertThat(simulated).contains("expectsServers", "kind = IN_JVM"));
+  }
 }
