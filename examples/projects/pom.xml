@@ -28,6 +28,8 @@
     <module>../tools/fixtures/modular</module>
     <module>../tools/fixtures/libraries</module>
     <module>../tools/fixtures/spring-boot-4</module>
+    <module>../tools/fixtures/spring-jersey</module>
     <module>../tools/fixtures/spring-mvc-kotlin</module>
+    <module>../tools/fixtures/testng</module>
   </modules>
 </project>

@@ -44,6 +44,7 @@ class DocumentedCodeTest {
           "src/test/java/io/swarm4j/examples",
           "projects",
           "tools/fixtures/spring-mvc-kotlin/src",
+          "tools/fixtures/testng/test",
           "../swarm-api/embedded/src/test/java/io/swarm4j/AdmissionTest.java",
           "../swarm-api/jackson/src/test/java/io/swarm4j/jackson/JsonCodecTest.java");
 
