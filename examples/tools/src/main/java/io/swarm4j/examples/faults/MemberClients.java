@@ -109,7 +109,7 @@ final class MemberClients {
     String id = "queued-" + newId();
     int kind = ThreadLocalRandom.current().nextInt(3);
     Instant due = kind == 0 ? null : Instant.now().plusSeconds(5);
-    swarm.jobs().enqueue(QUEUED_JOB, Map.of("id", id), due, due == null ? null : id).orElseThrow();
+    swarm.jobs().enqueue(QUEUED_JOB, Map.of("id", id), due, due == null ? null : id);
     System.out.println(
         "enqueued " + id + " " + (due == null ? Instant.EPOCH : due) + " " + Instant.now());
     if (kind == 2) {

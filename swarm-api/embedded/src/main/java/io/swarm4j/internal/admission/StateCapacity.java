@@ -190,7 +190,7 @@ final class StateCapacity {
     } else if (service.spec().mode() instanceof ServiceMode.ReplicatedJob job) {
       JobPolicy policy = service.spec().effectiveJob();
       long kept = keptRuns(service);
-      long requests = RequestTable.queueOf(state, service).size() - ignored;
+      int requests = RequestTable.queueOf(state, service).size() - ignored;
       long most = policy.keepRuns() + 2L * policy.concurrentRuns();
       tasks = job.totalCompletions() * Math.max(kept, Math.min(kept + requests, most));
     }
