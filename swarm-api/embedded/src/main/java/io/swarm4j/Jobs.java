@@ -288,7 +288,8 @@ public interface Jobs {
   }
 
   /**
-   * Makes a failed request due again, with its former id and all its attempts.
+   * Makes a failed request due again, and resets its count of failed attempts. The request keeps
+   * its id.
    *
    * @param job the name of the job
    * @param id the id of the request

@@ -5,11 +5,18 @@ import static io.swarm4j.JobRequest.State.WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.compose.ComposeFile;
+import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.model.ConfigReference;
+import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.Quota;
 import io.swarm4j.model.QuotaExceededException;
 import io.swarm4j.model.RestartPolicy;
@@ -17,6 +24,7 @@ import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.store.internal.RequestTable;
 import java.time.Duration;
@@ -31,6 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how enqueued requests start, fail and end, in a simulated swarm. */
 class JobQueueTest {
@@ -369,5 +378,123 @@ class JobQueueTest {
     assertThat(tenant.cancelRequest("work", "k1")).isTrue();
     tenant.discardRequest("work", ids.get(0));
     assertThat(tenant.requests("work", null, null, 10)).hasSize(2);
+  }
+
+  @Test
+  void aDeadlineUsesAnAttemptOnlyOnceATaskHasStarted() {
+    swarm
+        .services()
+        .create(
+            once(JOB)
+                .withConstraint("node.hostname==w1")
+                .withJob(POLICY.withDeadline(Duration.ofSeconds(2))));
+    swarm.nodes().availability("w1", Node.Availability.DRAIN);
+    jobs.enqueue("work", who("a"));
+    sim.pass(MINUTE);
+    assertThat(listed(FAILED)).isEmpty();
+
+    swarm.nodes().availability("w1", Node.Availability.ACTIVE);
+    sim.pass(MINUTE);
+    assertThat(listed(FAILED))
+        .singleElement()
+        .extracting(JobRequest::error)
+        .asString()
+        .contains("deadline");
+  }
+
+  @Test
+  void enqueuedRunsLeaveABoundedHistory() {
+    swarm.services().create(JOB.withJob(POLICY.withKeepRuns(5_000).withConcurrentRuns(10)));
+    IntStream.range(0, 100).forEach(number -> jobs.enqueue("work", who("x".repeat(4096))));
+    sim.pass(MINUTE);
+
+    assertThat(jobs.queues()).isEmpty();
+    assertThat(jobs.runs("work")).hasSizeBetween(50, 74);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aReleaseRunsItsOwnJobAheadOfABacklogAndFailsWithThatRun(int concurrentRuns) {
+    swarm.services().create(once(JOB).withJob(POLICY.withConcurrentRuns(concurrentRuns)));
+    IntStream.range(0, 30).forEach(number -> jobs.enqueue("work", who(number)));
+    swarm
+        .services()
+        .create(
+            ServiceSpec.of("web", "web")
+                .withUpdate(UpdatePolicy.builder().before(List.of("work")).build()));
+    sim.pass(Duration.ofSeconds(4));
+
+    jobs.cancel(
+        "work",
+        jobs.runs("work").stream()
+            .filter(run -> run.parameters().isEmpty())
+            .findFirst()
+            .orElseThrow()
+            .iteration());
+    sim.pass(Duration.ofMinutes(2));
+
+    assertThat(jobs.queues()).isEmpty();
+    assertThat(sim.running("web")).isEmpty();
+  }
+
+  @Test
+  void aGlobalJobStillReachesNewNodesWithItsOwnRun() {
+    swarm
+        .services()
+        .create(
+            JOB.withMode(new ServiceMode.GlobalJob())
+                .withJob(POLICY.withOnRequest(false).withKeepRuns(1)));
+    jobs.enqueue("work", who("a"));
+    sim.pass(MINUTE);
+
+    NodeId added = sim.cluster().join(sim.cluster().addWorker("w3", Map.of()));
+    sim.pass(MINUTE);
+
+    assertThat(swarm.view().tasksOn(added)).extracting(Task::iteration).containsExactly(1);
+    assertThat(jobs.runs("work")).allMatch(run -> run.state() == JobRun.State.COMPLETED);
+  }
+
+  @Test
+  void theBudgetCoversWhatTemplatesCanMakeOfTheParameters() {
+    Swarm tenant =
+        swarm
+            .scopes()
+            .create("acme", new ScopeQuota(Map.of(ScopeQuota.Resource.STORED_BYTES, 1_000_000L)));
+    tenant
+        .configs()
+        .create(new ConfigSpec("page", Map.of(), Payload.of("{{env \"who\"}}".repeat(100)), true));
+    ContainerSpec container =
+        JOB.task().container().withConfigs(List.of(ConfigReference.of("page")));
+    tenant
+        .services()
+        .create(
+            JOB.withTask(JOB.task().withContainer(container))
+                .withJob(POLICY.withConcurrentRuns(10)));
+
+    assertThatThrownBy(
+            () ->
+                IntStream.range(0, 10)
+                    .forEach(
+                        number ->
+                            tenant.jobs().enqueue("work", who("x".repeat(4000)), in(600), null)))
+        .isInstanceOf(QuotaExceededException.class);
+    assertThat(tenant.jobs().queues()).extracting(JobQueue::waiting).containsExactly(2);
+  }
+
+  @Test
+  void theRequestsOfAPrunedJobStayUntilItsNameIsRemoved() {
+    swarm.services().create(JOB.withLabels(Map.of(Quota.NAMESPACE, "shop")));
+    jobs.enqueue("work", who("a"));
+
+    swarm
+        .stacks()
+        .deploy(
+            ComposeFile.read("shop", "services: {web: {image: web}}", ComposeOptions.of("shop")),
+            Stacks.Leftovers.PRUNE);
+    sim.pass(MINUTE);
+    assertThat(jobs.queues()).extracting(JobQueue::blocked).containsExactly(1);
+
+    swarm.services().remove("work");
+    assertThat(jobs.queues()).isEmpty();
   }
 }

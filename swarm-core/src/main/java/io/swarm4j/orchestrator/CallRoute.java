@@ -61,7 +61,7 @@ record CallRoute(boolean restricts, List<Node> nodes) {
     return restricts && nodes.isEmpty();
   }
 
-  /** Checks whether the worker's only nodes that take tasks have other parameters than the run. */
+  /** Checks whether only some nodes understand the run, and none of them accepts tasks now. */
   boolean isUnavailable() {
     return restricts && nodes.stream().noneMatch(Node::isSchedulable);
   }

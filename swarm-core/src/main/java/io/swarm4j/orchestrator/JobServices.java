@@ -146,12 +146,13 @@ final class JobServices {
    * applies only to jobs that run as soon as they are created or changed.
    */
   private Service reopenForNewNodes(Transaction tx, Service service) {
-    JobRun last = JobWrites.status(tx, service).latest();
+    JobStatus status = JobWrites.status(tx, service);
+    JobRun last = JobVariables.lastUnqueuedRun(status.runs());
     if (!(service.spec().mode() instanceof ServiceMode.GlobalJob)
         || !service.spec().effectiveJob().runsAtOnce()
         || last == null
         || !last.reachesLaterNodes()
-        || JobVariables.isEnqueued(last)
+        || JobWrites.awaitsEnqueuedRun(service)
         || !(last.state() == JobRun.State.COMPLETED || last.state() == JobRun.State.FAILED)) {
       return service;
     }

@@ -9,11 +9,11 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.internal.Interval;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.Epochs;
+import io.swarm4j.store.internal.Footprint;
 import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.volume.internal.StorageClaims;
 import java.time.Instant;
@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Provides the state changes that start, skip, reopen and finish the runs of a job. */
 public final class JobWrites {
+  /**
+   * Limits the parameters of a job's ended enqueued runs, because no quota can refuse their starts.
+   */
+  private static final int MAX_ENQUEUED_HISTORY_BYTES = 256 << 10;
+
   private JobWrites() {}
 
   /** Returns the status of a job, or an empty status if none is stored yet. */
@@ -140,22 +145,26 @@ public final class JobWrites {
    * Returns the runs that the job keeps in its history. Finished runs beyond the job's history
    * limit are left out, and their tasks are removed in {@code tx}. A run stays while its parameters
    * identify storage to which its task may still write, and until the queue has recorded its
-   * outcome. Enqueued runs do not displace the last run of a schedule.
+   * outcome. Enqueued runs do not displace the job's last other run.
    */
   private static List<JobRun> kept(Transaction tx, Service service, List<JobRun> runs) {
     JobPolicy policy = service.spec().effectiveJob();
     int limit = policy.keepRuns();
     Set<JobRun> endedLast = policy.concurrentRuns() > 1 ? endedLast(runs, policy) : null;
-    JobRun scheduled =
-        policy.schedule() != null && JobVariables.isEnqueued(runs.get(0))
-            ? Interval.lastRunOfSchedule(runs)
-            : null;
+    JobRun unqueued =
+        JobVariables.isEnqueued(runs.get(0)) ? JobVariables.lastUnqueuedRun(runs) : null;
+    long enqueuedBytes = 0;
     List<JobRun> kept = new ArrayList<>();
     Set<Integer> forgotten = new HashSet<>();
     for (JobRun run : runs) {
+      boolean recent = endedLast == null ? kept.size() < limit : endedLast.contains(run);
+      if (recent && !run.isActive() && JobVariables.isEnqueued(run)) {
+        enqueuedBytes += Footprint.ofValue(run.parameters());
+        recent = enqueuedBytes <= MAX_ENQUEUED_HISTORY_BYTES;
+      }
       if (run.isActive()
-          || (endedLast == null ? kept.size() < limit : endedLast.contains(run))
-          || run.equals(scheduled)
+          || recent
+          || run.equals(unqueued)
           || RequestTable.attemptedBy(tx, service, run) != null
           || StorageClaims.dependOn(tx, service, run)) {
         kept.add(run);

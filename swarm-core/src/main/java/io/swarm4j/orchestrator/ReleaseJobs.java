@@ -7,6 +7,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.State;
@@ -57,6 +58,7 @@ final class ReleaseJobs {
       boolean early =
           job != null
               && last != null
+              && !JobVariables.isEnqueued(last)
               && job.spec().effectiveJob().runsAtOnce()
               && beganAt(state, job, last) > lastChange
               && (last.isActive() || last.state() == JobRun.State.COMPLETED);
@@ -157,7 +159,9 @@ final class ReleaseJobs {
         continue;
       }
       boolean idle =
-          status != null && status.specVersion() == job.specVersion() && status.active().isEmpty();
+          status != null
+              && status.specVersion() == job.specVersion()
+              && status.active().stream().allMatch(JobVariables::isEnqueued);
       if (idle && run != null) {
         return new Progress(
             noted,
@@ -171,7 +175,10 @@ final class ReleaseJobs {
       if (WorkerLabels.isPaused(job.spec())) {
         return new Progress(noted, "job " + job.name() + ", which is paused", false);
       }
-      if (idle && mayStart) {
+      if (idle
+          && mayStart
+          && JobWrites.status(tx, job).active().size()
+              < Math.max(1, job.spec().effectiveJob().concurrentRuns())) {
         JobWrites.start(tx, job, null, Map.of());
       }
       return new Progress(noted, "job " + job.name(), false);
@@ -189,14 +196,16 @@ final class ReleaseJobs {
    */
   private static @Nullable JobRun decisive(Service job, JobStatus status, int from) {
     for (JobRun run : status.runs()) {
-      if (run.iteration() >= from && run.state() == JobRun.State.COMPLETED) {
+      if (run.iteration() >= from
+          && run.state() == JobRun.State.COMPLETED
+          && !JobVariables.isEnqueued(run)) {
         ServiceSpec ran = job.specAt(run.specVersion());
         if (ran != null && OutdatedTasks.isOfSameRelease(ran, job.spec())) {
           return run;
         }
       }
     }
-    JobRun last = status.latest();
+    JobRun last = JobVariables.lastUnqueuedRun(status.runs());
     return last != null && last.iteration() >= from && last.specVersion() == job.specVersion()
         ? last
         : null;

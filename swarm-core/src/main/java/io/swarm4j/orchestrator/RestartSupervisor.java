@@ -272,8 +272,8 @@ public final class RestartSupervisor implements Reconciler {
     if (present.job() != null
         && RestartHistory.endedByItself(old)
         && JobVariables.isEnqueued(present.job().run(old.iteration()))) {
-      return null; // The queue retries the request with a new run, so that it holds no place
-                   // meanwhile.
+      // The queue retries the request with a new run, so the delay does not occupy this run.
+      return null;
     }
     Service service = ServiceWrites.forSuccessorOf(tx, present, old);
     RestartPolicy policy = service.spec().task().effectiveRestart();

@@ -12,6 +12,7 @@ import io.swarm4j.model.ServiceMode.ReplicatedJob;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
@@ -156,7 +157,9 @@ final class JobsAreCounted implements Invariant {
     if (active.size() > Math.max(allowed, oldActive) && !mayOverlap(service)) {
       breach.accept(active.size() + " runs of " + service.name() + " are active at once");
     }
-    int keep = Math.max(policy.keepRuns(), allowed) + active.size();
+    // Beside enqueued runs, a job also keeps its last other run.
+    int besideQueue = status.runs().stream().anyMatch(JobVariables::isEnqueued) ? 1 : 0;
+    int keep = Math.max(policy.keepRuns(), allowed) + active.size() + besideQueue;
     // An ended run stays beyond the limit while its parameters identify storage that is in use.
     if (status.runs().size() > Math.max(keep, oldRuns)
         && status.runs().stream()

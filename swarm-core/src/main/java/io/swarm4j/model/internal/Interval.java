@@ -74,7 +74,7 @@ public record Interval(Duration length, boolean isDelay) {
     } else if (!status.active().isEmpty()) {
       return null;
     }
-    JobRun last = lastRunOfSchedule(status.runs());
+    JobRun last = JobVariables.lastUnqueuedRun(status.runs());
     if (status.iteration() == 0 || (last == null && status.latest() != null)) {
       return from;
     }
@@ -82,13 +82,5 @@ public record Interval(Duration length, boolean isDelay) {
     // An end that is far in the future was recorded with a wrong clock.
     boolean counts = end != null && end.isAfter(from) && end.isBefore(now.plusSeconds(60));
     return (end != null && counts ? end : from).plus(length);
-  }
-
-  /** Returns the run from whose end a fixed delay is measured, or null if there is none. */
-  public static @Nullable JobRun lastRunOfSchedule(List<JobRun> newestFirst) {
-    return newestFirst.stream()
-        .filter(run -> run.state() != JobRun.State.SKIPPED && !JobVariables.isEnqueued(run))
-        .findFirst()
-        .orElse(null);
   }
 }

@@ -79,6 +79,17 @@ public final class JobVariables {
     return run != null && isKeyOfRequest(run.parameters().getOrDefault(KEY, ""));
   }
 
+  /**
+   * Returns the newest run that was started without the queue, or null if there is none. Fixed
+   * delays, releases and global jobs depend on that run, so enqueued runs do not take its place.
+   */
+  public static @Nullable JobRun lastUnqueuedRun(List<JobRun> newestFirst) {
+    return newestFirst.stream()
+        .filter(run -> run.state() != JobRun.State.SKIPPED && !isEnqueued(run))
+        .findFirst()
+        .orElse(null);
+  }
+
   private static boolean isKeyOfRequest(String key) {
     return key.startsWith(REQUEST_PREFIX)
         && key.length() == REQUEST_PREFIX.length() + Id.TEXT_LENGTH;

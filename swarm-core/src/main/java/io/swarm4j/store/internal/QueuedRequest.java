@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param parameters the parameters of each attempt, including the caller's trace
  * @param actor the user on whose behalf the runs start
  * @param sequence orders the requests that one manager has added to one commit
- * @param arrival when the request was first stored, or null if the record's metadata still says so
+ * @param arrival the commit that enqueued the request. It is null until the record is first
+ *     rewritten, because the record's metadata identifies that commit until then
  */
 public record QueuedRequest(
     RecordId id,
@@ -33,7 +34,10 @@ public record QueuedRequest(
     Progress progress) {
   public static final int LEVEL = 10;
 
-  /** The length to which the error of an attempt is cut. */
+  /** The limit for the values of the parameters, and separately for their names. */
+  public static final int MAX_PARAMETER_BYTES = 4 * 1024;
+
+  /** The number of bytes in UTF-8 to which the error of an attempt is cut. */
   public static final int MAX_ERROR_LENGTH = 500;
 
   /** The revision and the time of the commit that has enqueued a request. */

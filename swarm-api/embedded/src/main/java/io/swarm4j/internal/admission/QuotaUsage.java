@@ -261,7 +261,8 @@ final class QuotaUsage {
   }
 
   /**
-   * Returns the tasks of a service, or those that its enqueued requests can have at once if more.
+   * Returns how many tasks a service can have at once, including those of the runs that its
+   * enqueued requests will start.
    */
   static long tasksWithRequests(State whole, Eligibility eligibility, Service service) {
     long requests = RequestTable.queueOf(whole, service).size();

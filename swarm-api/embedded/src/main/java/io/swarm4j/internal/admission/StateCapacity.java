@@ -14,7 +14,9 @@ import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +108,7 @@ final class StateCapacity {
    */
   void requireRoom(State whole, String scope, List<Change> changes, boolean scalesDown) {
     long growth = 0;
-    int added = 0;
+    Map<String, Integer> addedRequests = new HashMap<>();
     for (Change change : changes) {
       long before = Footprint.of(change.before());
       long after = Footprint.of(change.after());
@@ -116,11 +118,12 @@ final class StateCapacity {
       growth +=
           after + ofTasks(whole, change.after(), 0) - before - ofTasks(whole, change.before(), 0);
       if (change.after() instanceof StoredRecord request && RequestTable.isRequest(request)) {
+        int added = addedRequests.merge(request.kind(), 1, Integer::sum);
         Service job = whole.in(scope).serviceNamed(RequestTable.jobOf(request));
         growth +=
             QueuedRequest.MAX_ERROR_LENGTH
-                + ofTasks(whole, job, added)
-                - ofTasks(whole, job, ++added);
+                + ofTasks(whole, job, added - 1)
+                - ofTasks(whole, job, added);
       }
     }
     if (growth > 0) {

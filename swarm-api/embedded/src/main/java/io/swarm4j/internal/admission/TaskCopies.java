@@ -2,6 +2,7 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.model.Hold;
 import io.swarm4j.model.Id;
+import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Node;
@@ -21,6 +22,8 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
+import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.store.internal.RequestTable;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,7 +54,7 @@ final class TaskCopies {
    */
   private record Content(long specVersion, List<PayloadVersion> inPlace) {}
 
-  private record Key(Id service, long specVersion, List<Id> payloads) {}
+  private record Key(Id service, long specVersion, List<Id> payloads, boolean hasRequests) {}
 
   private record Expansion(
       WeakReference<ServiceSpec> spec,
@@ -152,7 +155,14 @@ final class TaskCopies {
     List<Id> ids = files.stream().map(file -> ((StoreObject) file.getValue()).id()).toList();
     return bytes
         + ofTemplates(
-            new Key(service.id(), content.specVersion(), ids), spec, runsWithTasks(service), files);
+            new Key(
+                service.id(),
+                content.specVersion(),
+                ids,
+                RequestTable.queueOf(own, service).size() > 0),
+            spec,
+            runsWithTasks(service),
+            files);
   }
 
   /**
@@ -186,6 +196,9 @@ final class TaskCopies {
     List<Map<String, String>> variables = new ArrayList<>();
     variables.add(JobVariables.of(spec, null));
     runs.forEach(run -> variables.add(JobVariables.of(spec, run)));
+    if (key.hasRequests()) {
+      variables.add(longestArguments(spec.effectiveJob()));
+    }
     OptionalLong bytes = TemplateSizes.growth(spec, variables, files);
     if (bytes.isPresent()) {
       expansions.values().removeIf(Expansion::isObsolete);
@@ -205,6 +218,15 @@ final class TaskCopies {
    * Comparing run numbers would not be enough. If a request to start a run is rejected, the next
    * run gets the same number.
    */
+  /** Returns values that no enqueued request exceeds, because its run starts without this check. */
+  private static Map<String, String> longestArguments(JobPolicy policy) {
+    String longest = "x".repeat(QueuedRequest.MAX_PARAMETER_BYTES);
+    Map<String, String> values = new HashMap<>(policy.parameters());
+    values.replaceAll((name, usual) -> usual.length() > longest.length() ? usual : longest);
+    policy.required().forEach(name -> values.put(name, longest));
+    return values;
+  }
+
   private static boolean areSame(List<WeakReference<JobRun>> known, List<JobRun> runs) {
     return known.size() == runs.size()
         && IntStream.range(0, runs.size()).allMatch(i -> known.get(i).refersTo(runs.get(i)));

@@ -214,10 +214,10 @@ public record JobsApi(Host host) implements Jobs {
         tx -> {
           Service service = find(tx, job);
           JobRun run = run(service, iteration);
+          RequestWrites.giveUp(tx, service, run);
           if (!run.isActive()) {
             return run;
           }
-          RequestWrites.giveUp(tx, service, run);
           return run(
               JobWrites.end(tx, service, run, JobRun.State.CANCELLED, "cancelled on request"),
               iteration);

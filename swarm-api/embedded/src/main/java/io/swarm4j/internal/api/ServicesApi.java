@@ -373,7 +373,9 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   public CompletionStage<@Nullable Void> removeAsync(String service) {
     return host.submit(
         tx -> {
-          RequestWrites.removeWithRequests(tx, Lookup.service(tx, service));
+          if (!RequestWrites.removeUndeclared(tx, Objects.requireNonNull(service, "name or id"))) {
+            RequestWrites.removeWithRequests(tx, Lookup.service(tx, service));
+          }
           return null;
         });
   }

@@ -91,10 +91,10 @@ public final class Components {
         new JobScheduler(CronCalendar.INSTANCE),
         new ScheduleWarnings(),
         new CallQueue(),
-        new RequestStarter(new Eligibility(placement.filters())),
         // The updater must precede the reconcilers that replace tasks. If a failed task makes the
         // updater pause an update, they then already see the pause.
         new Updater(restarts),
+        new RequestStarter(new Eligibility(placement.filters())),
         new ServiceOrchestrator(restarts),
         new DependencyGate(),
         new ConstraintEnforcer(restarts),

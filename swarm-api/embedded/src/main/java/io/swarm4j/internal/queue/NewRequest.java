@@ -22,6 +22,7 @@ import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.write.internal.Premise;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A request that a caller enqueues, from the validation of its input until it is stored. */
 public final class NewRequest {
-  private static final int MAX_PARAMETER_BYTES = 4 * 1024;
+
   private static final Instant LATEST_DUE = Instant.parse("9999-12-31T23:59:59Z");
 
   private final Host host;
@@ -52,13 +53,15 @@ public final class NewRequest {
     parameters.forEach((name, value) -> check.present(value, "parameters." + name));
     check.orThrow();
     this.arguments = new TreeMap<>(parameters);
-    long bytes = arguments.values().stream().mapToLong(text -> Payload.of(text).size()).sum();
+    long bytes = Math.max(bytesOf(arguments.values()), bytesOf(arguments.keySet()));
     check
         .that(
-            bytes <= MAX_PARAMETER_BYTES,
+            bytes <= QueuedRequest.MAX_PARAMETER_BYTES,
             "parameters",
             bytes + " bytes",
-            "at most " + MAX_PARAMETER_BYTES + " bytes; store more elsewhere, and pass its address")
+            "at most "
+                + QueuedRequest.MAX_PARAMETER_BYTES
+                + " bytes; store more elsewhere, and pass its address")
         .orThrow();
     this.host = host;
     this.job = job;
@@ -67,6 +70,10 @@ public final class NewRequest {
     this.id = host.requestIds().nextId();
     this.sequence = host.requestIds().nextSequence();
     this.trace = host.callContext().trace(job);
+  }
+
+  private static long bytesOf(Collection<String> texts) {
+    return texts.stream().mapToLong(text -> Payload.of(text).size()).sum();
   }
 
   static Instant checkedDue(Instant due) {

@@ -20,6 +20,9 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.store.internal.QueuedRequest.Progress;
 import io.swarm4j.store.internal.RequestQueue.Entry;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +36,15 @@ final class RequestAttempts {
   private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
 
   /** The pause after a run that has failed without using an attempt, which prevents a busy loop. */
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  static final Duration PAUSE = Duration.ofSeconds(1);
 
   private RequestAttempts() {}
 
-  /** Starts a run for a waiting request. If the run cannot be stored, the attempt has failed. */
-  static void start(StoreTransaction tx, Service job, Entry entry) {
+  /**
+   * Starts a run for a waiting request. Returns false if the run cannot be stored, which uses an
+   * attempt.
+   */
+  static boolean start(StoreTransaction tx, Service job, Entry entry) {
     QueuedRequest request = entry.request();
     Map<String, String> parameters = new TreeMap<>(request.parameters());
     parameters.put(JobVariables.KEY, JobVariables.keyOf(request.id()));
@@ -50,33 +56,38 @@ final class RequestAttempts {
           tx,
           entry.record(),
           request.progress().runningAs(new QueuedRequest.Attempt(job.id(), run)));
+      return true;
     } catch (SwarmException tooLarge) {
       tx.rollback(before);
       fail(tx, job, entry, "the run could not start: " + tooLarge.getMessage());
+      return false;
     }
   }
 
   /**
    * Deletes a running request if its run has completed. After any other end of the run, the request
    * waits or fails once the run's tasks have stopped, so that two attempts do not overlap.
+   *
+   * @return whether the run has failed without using an attempt, so that the next start should
+   *     pause
    */
-  static void settle(Transaction tx, Entry entry) {
+  static boolean settle(Transaction tx, Entry entry) {
     Progress progress = entry.request().progress();
     QueuedRequest.Attempt attempt = Objects.requireNonNull(progress.attempt());
     Service job = tx.service(attempt.service());
     JobRun run = job == null || job.job() == null ? null : job.job().run(attempt.run());
     if (run != null && run.state() == JobRun.State.COMPLETED) {
       tx.delete(entry.record().id());
-      return;
+      return false;
     } else if (job != null && !job.isRemoved() && run != null && run.isActive()) {
-      return;
+      return false;
     }
     List<Task> tasks =
         tx.tasksOf(attempt.service()).stream()
             .filter(task -> task.iteration() == attempt.run())
             .toList();
     if (tasks.stream().anyMatch(task -> mayWork(tx, task))) {
-      return;
+      return false;
     }
     if (job != null
         && run != null
@@ -91,7 +102,9 @@ final class RequestAttempts {
           tx,
           entry.record(),
           progress.waitingUntil(pauses ? tx.now().plus(PAUSE) : progress.due()));
+      return pauses;
     }
+    return false;
   }
 
   /**
@@ -110,16 +123,25 @@ final class RequestAttempts {
     return id != null && (node == null || node.status().state() == Node.NodeState.DOWN);
   }
 
-  /** Checks whether a run has ended because of its own code, and not because it has lost a node. */
+  /**
+   * Checks whether a run has ended because of its own code. A timeout does not count if the run has
+   * waited for a node all the time, or has had to leave one. A deadline below the pause always
+   * counts, because the request would otherwise be attempted in a busy loop.
+   */
   private static boolean usesAttempt(State state, JobRun run, List<Task> tasks) {
-    return run.state() == JobRun.State.FAILED
-        ? tasks.stream().anyMatch(TaskEnds::isOwnFailure)
-        : run.state() == JobRun.State.TIMED_OUT
-            && tasks.stream()
-                .noneMatch(
+    if (run.state() != JobRun.State.TIMED_OUT) {
+      return run.state() == JobRun.State.FAILED && tasks.stream().anyMatch(TaskEnds::isOwnFailure);
+    }
+    boolean started = tasks.stream().anyMatch(task -> task.status().container() != null);
+    boolean moved =
+        tasks.stream().map(Task::slot).distinct().count() < tasks.size()
+            || tasks.stream()
+                .anyMatch(
                     task ->
                         task.status().reason() instanceof Reason.NodeLost
                             || isOnLostNode(state, task));
+    return (started && !moved)
+        || run.startedAt().plus(PAUSE).isAfter(Objects.requireNonNull(run.endedAt()));
   }
 
   private static String errorOf(State state, JobRun run, List<Task> tasks) {
@@ -148,9 +170,10 @@ final class RequestAttempts {
   }
 
   private static String shortened(String error) {
-    int end = QueuedRequest.MAX_ERROR_LENGTH;
-    return error.length() <= end
-        ? error
-        : error.substring(0, Character.isLowSurrogate(error.charAt(end)) ? end - 1 : end) + "...";
+    CharBuffer text = CharBuffer.wrap(error);
+    StandardCharsets.UTF_8
+        .newEncoder()
+        .encode(text, ByteBuffer.allocate(QueuedRequest.MAX_ERROR_LENGTH), true);
+    return text.hasRemaining() ? error.substring(0, text.position()) + "..." : error;
   }
 }

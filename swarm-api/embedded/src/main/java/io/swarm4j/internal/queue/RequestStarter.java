@@ -42,9 +42,9 @@ import org.slf4j.LoggerFactory;
  * The reconciler that starts the runs of due requests, and settles the requests whose runs have
  * ended.
  *
- * <p>It runs after the reconcilers of schedules and of waiting calls, so a request gets only a run
- * that those have left free. A turn visits only the queues that a change or a timer concerns. All
- * progress is in the stored requests, so a new leader continues where the former one stopped.
+ * <p>It runs after the reconcilers of schedules, waiting calls and releases, so a request gets only
+ * a run that those have left free. A turn visits only the queues that a change or a timer concerns.
+ * All progress is in the stored requests, so a new leader continues where the former one stopped.
  */
 public final class RequestStarter implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
@@ -81,6 +81,7 @@ public final class RequestStarter implements Reconciler {
     boolean mayHaveEndedRuns = true;
     boolean mayBeBlocked = true;
     boolean reportedBlocked;
+    boolean pausing;
   }
 
   public RequestStarter(Eligibility eligibility) {
@@ -193,7 +194,9 @@ public final class RequestStarter implements Reconciler {
       for (Entry entry = queue.next(Lane.RUNNING, null);
           entry != null && !tx.isFull();
           entry = queue.next(Lane.RUNNING, entry.position())) {
-        RequestAttempts.settle(tx, entry);
+        if (RequestAttempts.settle(tx, entry)) {
+          pause(name, served);
+        }
       }
       served.mayHaveEndedRuns = tx.isFull();
     }
@@ -201,7 +204,7 @@ public final class RequestStarter implements Reconciler {
       reportBlocked(tx, name, served);
     }
     boolean started = true;
-    while (started && !tx.isFull()) {
+    while (started && !served.pausing && !tx.isFull()) {
       started = startNext(tx, name, served);
     }
   }
@@ -233,8 +236,23 @@ public final class RequestStarter implements Reconciler {
       return false;
     }
     leaveQuotaLine(name);
-    RequestAttempts.start(tx, job, next);
+    if (!RequestAttempts.start(tx, job, next)) {
+      pause(name, served);
+    }
     return true;
+  }
+
+  /** Delays the next start of a job whose runs fail before any task works on them. */
+  private void pause(Name name, Served served) {
+    if (!served.pausing) {
+      served.pausing = true;
+      control.after(
+          RequestAttempts.PAUSE,
+          later -> {
+            served.pausing = false;
+            dirty.add(name);
+          });
+    }
   }
 
   private void leaveQuotaLine(Name name) {

@@ -102,7 +102,7 @@ public final class RequestWrites {
   /** Ends the attempts of the request whose run a user cancels. Does nothing for any other run. */
   public static void giveUp(Transaction tx, Service job, JobRun run) {
     Entry entry = RequestTable.attemptedBy(tx, job, run);
-    if (entry != null) {
+    if (entry != null && !entry.request().progress().givenUp()) {
       update(
           tx,
           entry.record(),
@@ -120,10 +120,24 @@ public final class RequestWrites {
   public static void removeWithRequests(Transaction tx, Service service) {
     tx.put(service.withRemoved(tx.now()));
     if (service.spec().mode().isJob()) {
-      tx.in(service.scope())
-          .records(RequestTable.kindOf(service.name()))
-          .forEach(request -> tx.delete(request.id()));
+      removeAll(tx.in(service.scope()), service.name());
     }
+  }
+
+  /**
+   * Removes the requests for a job that is no longer declared, and returns whether there were any.
+   */
+  public static boolean removeUndeclared(Transaction tx, String job) {
+    boolean undeclared =
+        RequestTable.of(tx, tx.confinedTo()).queue(job).size() > 0 && tx.serviceNamed(job) == null;
+    if (undeclared) {
+      removeAll(tx, job);
+    }
+    return undeclared;
+  }
+
+  private static void removeAll(Transaction tx, String job) {
+    tx.records(RequestTable.kindOf(job)).forEach(request -> tx.delete(request.id()));
   }
 
   /**
