@@ -55,8 +55,8 @@ public final class JobWrites {
   }
 
   /**
-   * Checks whether a due run of the job's schedule must wait for an enqueued run. It neither
-   * replaces that run nor is skipped because of it, so the schedule and the queue both make
+   * Checks whether a due run of the job's schedule must wait for an enqueued run. Waiting, instead
+   * of replacing that run or skipping every due time, lets both the schedule and the queue make
    * progress.
    */
   static boolean awaitsEnqueuedRun(Service service) {
