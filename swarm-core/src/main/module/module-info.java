@@ -106,6 +106,7 @@ module io.swarm4j.core {
       io.swarm4j.docker,
       io.swarm4j.engine,
       io.swarm4j.junit,
+      io.swarm4j.network,
       io.swarm4j.node,
       io.swarm4j.process,
       io.swarm4j.programs,

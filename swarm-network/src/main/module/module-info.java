@@ -1,6 +1,4 @@
-/**
- * Address and port allocation, service discovery, load balancing and the data planes.
- */
+/** Address and port allocation, service discovery, load balancing and the data planes. */
 module io.swarm4j.network {
   requires transitive io.swarm4j.core;
   requires org.slf4j;
@@ -29,7 +27,8 @@ module io.swarm4j.network {
       io.swarm4j,
       io.swarm4j.node;
   exports io.swarm4j.network.internal to
-      io.swarm4j;
+      io.swarm4j,
+      io.swarm4j.docker;
   exports io.swarm4j.network.ports to
       io.swarm4j,
       io.swarm4j.node;

@@ -65,6 +65,16 @@ public interface NodeNetwork {
   }
 
   /**
+   * {@return whether this data plane connects tasks to the LAN through macvlan networks} The
+   * default implementation returns false, and the swarm then ignores that driver.
+   *
+   * @since 0.10.0
+   */
+  default boolean supportsMacvlan() {
+    return false;
+  }
+
+  /**
    * Returns the subnets for which the node's host has a route. The swarm does not let a network
    * overlap these subnets. This method may block.
    *

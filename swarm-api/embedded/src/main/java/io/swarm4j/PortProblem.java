@@ -1,5 +1,6 @@
 package io.swarm4j;
 
+import io.swarm4j.model.internal.AddressTexts;
 import java.net.InetSocketAddress;
 
 /**
@@ -35,9 +36,7 @@ public record PortProblem(
         + service
         + (scope.isEmpty() ? "" : " of scope " + scope)
         + " is not reachable at "
-        + (address.isUnresolved() ? address.getHostString() : address.getAddress().getHostAddress())
-        + ":"
-        + address.getPort()
+        + AddressTexts.of(address)
         + (node.isEmpty() ? "" : " of node " + node)
         + ": "
         + cause;

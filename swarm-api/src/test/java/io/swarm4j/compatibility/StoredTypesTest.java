@@ -42,6 +42,8 @@ class StoredTypesTest {
    */
   private static final Map<String, String> IGNORABLE =
       Map.of(
+          "NodeProtocol.Admission.ipVersions",
+          "the leader also checks the address family when the node registers",
           "ToManager.Register.ledger",
           "a node has a ledger only after a leader at level 10 has sent it a manifest",
           "ToManager.Heartbeat.ledger",

@@ -23,6 +23,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.ReplicatedLog.Member;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LanClaims;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.volume.internal.StorageClaims;
@@ -388,6 +389,7 @@ public final class Dispatcher implements Reconciler {
     TaskGrants.tidy(tx);
     recovery.begin(tx);
     StorageClaims.releaseRemovedNodes(tx);
+    LanClaims.releaseRemovedNodes(tx);
     leases.begin(newControl, controlLoop, fencing(newControl, tx), tx);
     liveness.begin(newControl, Objects.requireNonNull(controlLoop), tx);
   }
@@ -410,6 +412,7 @@ public final class Dispatcher implements Reconciler {
         if (change.after() == null) {
           Orphans.orphanUnheld(tx, node.id(), "Task belonged to a node that has been deleted");
           StorageClaims.releaseRemovedNodes(tx);
+          LanClaims.releaseRemovedNodes(tx);
         }
       } else if (change.before() instanceof Cluster before
           && change.after() instanceof Cluster after) {

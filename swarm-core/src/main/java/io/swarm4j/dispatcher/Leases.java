@@ -20,6 +20,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.LanClaims;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.MonotonicTime;
@@ -303,6 +304,9 @@ final class Leases {
     Task task = tx.task(id);
     if (task == null || task.state().isTerminal()) {
       return;
+    }
+    if (!restarted) {
+      LanClaims.keep(tx, task);
     }
     boolean failed = restarted && task.isDesiredAlive();
     String why = failed ? FormerTexts.NODE_RESTARTED : EXPIRED;

@@ -10,6 +10,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LanClaims;
 import io.swarm4j.volume.internal.StorageClaims;
 
 /**
@@ -70,6 +71,7 @@ public final class Orphans {
 
   private static void orphan(Transaction tx, Task task, NodeId node, String why) {
     if (!task.state().isTerminal()) {
+      LanClaims.keep(tx, task);
       tx.put(
           task.withStatus(
               new TaskStatus(

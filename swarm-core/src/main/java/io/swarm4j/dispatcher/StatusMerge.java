@@ -12,11 +12,13 @@ import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LanClaims;
 import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.volume.internal.StorageClaims;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Writes the task statuses that nodes report to the store.
@@ -34,13 +36,13 @@ final class StatusMerge {
 
   static void apply(Transaction tx, NodeId node, List<ToManager.TaskReport> reports) {
     reports.forEach(report -> apply(tx, node, report.task(), report.status()));
-    StorageClaims.release(
-        tx,
-        node,
+    Predicate<TaskId> hasEnded =
         task ->
             reports.stream()
                 .anyMatch(
-                    report -> report.task().equals(task) && report.status().state().isTerminal()));
+                    report -> report.task().equals(task) && report.status().state().isTerminal());
+    StorageClaims.release(tx, node, hasEnded);
+    LanClaims.release(tx, node, hasEnded);
   }
 
   /**
@@ -51,6 +53,7 @@ final class StatusMerge {
   static void markMissing(Transaction tx, Node node, ToManager.Inventory inventory) {
     Set<TaskId> present = new HashSet<>(inventory.tasks());
     StorageClaims.release(tx, node.id(), task -> !present.contains(task));
+    LanClaims.release(tx, node.id(), task -> !present.contains(task));
     for (Task task : tx.tasksOn(node.id())) {
       if (task.isDesiredAlive()
           && task.state() == TaskState.RUNNING

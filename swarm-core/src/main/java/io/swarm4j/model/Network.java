@@ -10,9 +10,16 @@ import java.util.List;
  * @param spec the settings that the user requested
  * @param pools the allocated subnets, or an empty list until the network is first used
  * @param vni the VXLAN network identifier, or 0 until the network is first used
+ * @param onLan whether the tasks of this macvlan network join the LAN of their hosts. This is
+ *     decided when the network is created. If it is false, the driver {@code macvlan} is ignored
  */
 public record Network(
-    NetworkId id, Meta meta, NetworkSpec spec, List<NetworkSpec.IpPool> pools, int vni)
+    NetworkId id,
+    Meta meta,
+    NetworkSpec spec,
+    List<NetworkSpec.IpPool> pools,
+    int vni,
+    @SinceLevel(10) boolean onLan)
     implements StoreObject {
 
   /**
@@ -24,10 +31,26 @@ public record Network(
    * @param spec the settings that the user requested
    * @param pools the allocated subnets, or an empty list until the network is first used
    * @param vni the VXLAN network identifier, or 0 until the network is first used
+   * @param onLan whether the tasks of this macvlan network join the LAN of their hosts
+   * @since 0.10.0
    */
   public Network {
     meta = Copies.or(meta, Meta.NEW);
     pools = Copies.list(pools);
+  }
+
+  /**
+   * Creates a network that is not on the LAN of the hosts.
+   *
+   * @param id the id of the network
+   * @param meta the version, timestamps and scope of this object
+   * @param spec the settings that the user requested
+   * @param pools the allocated subnets, or an empty list until the network is first used
+   * @param vni the VXLAN network identifier, or 0 until the network is first used
+   */
+  public Network(
+      NetworkId id, Meta meta, NetworkSpec spec, List<NetworkSpec.IpPool> pools, int vni) {
+    this(id, meta, spec, pools, vni, false);
   }
 
   /**
@@ -47,7 +70,7 @@ public record Network(
 
   @Override
   public Network withMeta(Meta newMeta) {
-    return new Network(id, newMeta, spec, pools, vni);
+    return new Network(id, newMeta, spec, pools, vni, onLan);
   }
 
   /**
@@ -57,6 +80,6 @@ public record Network(
    * @param newVni the allocated VXLAN network identifier
    */
   public Network withPools(List<NetworkSpec.IpPool> newPools, int newVni) {
-    return new Network(id, meta, spec, newPools, newVni);
+    return new Network(id, meta, spec, newPools, newVni, onLan);
   }
 }

@@ -10,6 +10,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LanClaims;
 import io.swarm4j.volume.internal.StorageClaims;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -160,6 +161,7 @@ public final class TaskReaper implements Reconciler {
       if (task.desiredState() == TaskState.REMOVE
           && (isOver(task) || isGivenUp(tx, service, task))) {
         StorageClaims.keep(tx, task);
+        LanClaims.keep(tx, task);
         tx.delete(task.id());
       } else if (!job || task.state() != TaskState.COMPLETE) {
         runs.computeIfAbsent(task.iteration(), run -> new ArrayList<>()).add(task);

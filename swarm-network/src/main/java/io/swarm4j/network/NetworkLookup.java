@@ -106,7 +106,7 @@ public final class NetworkLookup {
    * networks such as {@code host}.
    */
   public static boolean hasAddresses(Network network) {
-    return hasAddresses(network.spec());
+    return network.onLan() ? !network.spec().pools().isEmpty() : hasAddresses(network.spec());
   }
 
   /**

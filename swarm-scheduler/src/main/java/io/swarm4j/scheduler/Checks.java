@@ -38,7 +38,8 @@ final class Checks {
   static final int APART = 9;
   static final int TOPOLOGY = 10;
   static final int IMAGE = 11;
-  private static final int EXTENSIONS = 12;
+  static final int LAN = 12;
+  private static final int EXTENSIONS = 13;
 
   private static final String[] NAMES = {
     "ready",
@@ -52,7 +53,8 @@ final class Checks {
     "near",
     "apart",
     "topology",
-    "image"
+    "image",
+    "macvlan"
   };
 
   private final NodeTable nodes;
@@ -166,6 +168,8 @@ final class Checks {
         return CONSTRAINT;
       } else if (!group.needs.platformFits(node)) {
         return PLATFORM;
+      } else if (group.needs.missingLanAccess(node) != null) {
+        return LAN;
       } else if (!hasImage(group, node)) {
         return IMAGE;
       }
@@ -253,6 +257,9 @@ final class Checks {
       case APART -> "tasks to stay apart from on " + Texts.nodes(count);
       case TOPOLOGY -> "topology limit reached on " + Texts.nodes(count);
       case IMAGE -> "image not available on " + Texts.nodes(count);
+      case LAN ->
+          "parent interface or config-only network of a macvlan network missing on "
+              + Texts.nodes(count);
       default -> explainExtension(check, count);
     };
   }

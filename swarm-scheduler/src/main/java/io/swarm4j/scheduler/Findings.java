@@ -9,10 +9,12 @@ import io.swarm4j.model.GenericResource;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NodeAttribute;
+import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.PublishMode;
+import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.scheduler.Remedy.Subject;
 import java.util.HashMap;
@@ -111,6 +113,20 @@ final class Findings {
                   Subject.SWARM,
                   "install the plugins for the service's volume, network and log drivers on "
                       + HOST));
+    }
+    Plugin access = group.needs.missingLanAccess(node);
+    if (access != null) {
+      String missing = Macvlan.describe(access);
+      add(
+          Checks.LAN,
+          missing,
+          () ->
+              new Finding(
+                  Checks.LAN,
+                  "lacks " + missing + ", which a macvlan network needs",
+                  30,
+                  Subject.SWARM,
+                  "create " + missing + " on " + HOST));
     }
     for (Condition condition : conditions) {
       condition.on(node).ifPresent(this::add);

@@ -15,7 +15,9 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.ImageSupport;
+import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.store.State;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param platforms the supported platforms, one of which must match; empty for any platform
  * @param image the normalized image reference
  * @param networkDrivers the drivers of the tasks' networks
+ * @param lanAccess the interfaces and config-only networks that the tasks' macvlan networks need
  * @param volumeDrivers the drivers of the tasks' volumes
  * @param logDriver the log driver, or an empty string if no particular driver is needed
  * @param guard whether the node must be able to stop a fenced task without its JVM
@@ -41,6 +44,7 @@ record Needs(
     List<Platform> platforms,
     String image,
     List<String> networkDrivers,
+    List<Plugin> lanAccess,
     List<String> volumeDrivers,
     String logDriver,
     boolean guard,
@@ -54,10 +58,14 @@ record Needs(
   static Needs of(ServiceSpec service, State state, @Nullable Object owner) {
     TaskSpec spec = service.task();
     TreeSet<String> networks = new TreeSet<>();
+    List<Plugin> lanAccess = new ArrayList<>();
     for (NetworkAttachmentSpec attachment : spec.networks()) {
       Network network = find(state, attachment.network());
       if (network != null) {
         networks.add(network.spec().driver());
+        if (network.onLan()) {
+          lanAccess.add(Macvlan.access(network.spec()));
+        }
       }
     }
     TreeSet<String> volumes = new TreeSet<>();
@@ -75,6 +83,7 @@ record Needs(
         spec.placement().platforms().stream().map(Platform::ofImages).toList(),
         ImageSupport.normalized(container.image()),
         List.copyOf(networks),
+        List.copyOf(lanAccess),
         List.copyOf(volumes),
         log.equals("none") ? "" : log,
         FenceLabels.isSingleWriter(service),
@@ -94,7 +103,20 @@ record Needs(
    * image is not checked.
    */
   boolean allow(Node node) {
-    return pluginsPresent(node) && constraintsHold(node) && platformFits(node);
+    return pluginsPresent(node)
+        && constraintsHold(node)
+        && platformFits(node)
+        && missingLanAccess(node) == null;
+  }
+
+  /** Returns an interface or a config-only network that the node lacks, or null if it has all. */
+  @Nullable Plugin missingLanAccess(Node node) {
+    for (Plugin access : lanAccess) {
+      if (!Macvlan.provides(node.description().plugins(), access)) {
+        return access;
+      }
+    }
+    return null;
   }
 
   boolean constraintsHold(Node node) {
@@ -173,6 +195,7 @@ record Needs(
             && Objects.equals(networkDrivers, that.networkDrivers)
             && Objects.equals(volumeDrivers, that.volumeDrivers)
             && Objects.equals(logDriver, that.logDriver)
+            && Objects.equals(lanAccess, that.lanAccess)
             && guard == that.guard
             && Objects.equals(owner, that.owner));
   }
@@ -180,6 +203,14 @@ record Needs(
   @Override
   public int hashCode() {
     return Objects.hash(
-        constraints, platforms, image, networkDrivers, volumeDrivers, logDriver, guard, owner);
+        constraints,
+        platforms,
+        image,
+        networkDrivers,
+        lanAccess,
+        volumeDrivers,
+        logDriver,
+        guard,
+        owner);
   }
 }

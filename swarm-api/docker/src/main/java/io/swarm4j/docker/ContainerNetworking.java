@@ -106,7 +106,7 @@ public interface ContainerNetworking {
   /**
    * A container's connection to one of the engine's networks.
    *
-   * @param address the container's IPv4 address
+   * @param address the container's IPv4 address, or 0.0.0.0 to let the engine choose it
    * @param ipv6 the container's IPv6 address, or null if it has none
    * @param linkAddress the container's MAC address, such as {@code 02:42:0a:00:00:05}, or null to
    *     let the engine choose it

@@ -74,6 +74,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   private final Runnable enter;
   private final List<Consumer<DockerRuntime.Builder>> settings = new CopyOnWriteArrayList<>();
   private volatile @Nullable Ip dataPath;
+  private volatile @Nullable Boolean meshIpv6;
   private volatile @Nullable KernelRuntime runtime;
 
   private KernelDocker(
@@ -157,6 +158,18 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   }
 
   /**
+   * Sets whether the ports of the routing mesh are also open on the IPv6 addresses of the host. By
+   * default, they are open there only if the node's data path uses IPv6. Call this method before
+   * the node starts.
+   *
+   * @since 0.10.0
+   */
+  public KernelDocker meshIpv6(boolean open) {
+    meshIpv6 = open;
+    return this;
+  }
+
+  /**
    * Sets options of the node's {@link DockerRuntime}, such as its admission policy, registry
    * credentials or log rotation. Call this method before the node starts. If it is called several
    * times, the setters are applied in order.
@@ -226,13 +239,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   @Override
   public void useDataPath(String newAddress) {
     Ip at = Ip.parse(newAddress);
-    Check.of("SwarmNode")
-        .that(
-            at.isV4(),
-            "dataAddress",
-            at,
-            "an IPv4 address, because overlay traffic between nodes uses IPv4")
-        .orThrow();
+
     dataPath = at;
     KernelRuntime open = runtime;
     if (open != null) {
@@ -243,6 +250,11 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   @Override
   public List<Fault> unsupported(NetworkSpec spec) {
     return begun().unsupported(spec);
+  }
+
+  @Override
+  public boolean supportsMacvlan() {
+    return true;
   }
 
   @Override
@@ -306,7 +318,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
               at,
               namespace,
               options,
-              time);
+              time,
+              Objects.requireNonNullElse(meshIpv6, !at.isV4()));
     }
 
     /** Checks whether an earlier process of this node may have left containers running. */

@@ -16,11 +16,15 @@ public final class HostRuntimes {
   private HostRuntimes() {}
 
   static KernelDocker on(Host host) {
+    return on(host, host.address());
+  }
+
+  static KernelDocker on(Host host, String dataPath) {
     return KernelDocker.in(
         new NetworkNamespace(host.network().toString()),
         () -> enter(host.network()),
         EngineAddress.of(host.uri()),
-        Ip.parse(host.address()));
+        Ip.parse(dataPath));
   }
 
   /**

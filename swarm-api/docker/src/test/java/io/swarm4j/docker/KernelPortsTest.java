@@ -92,6 +92,10 @@ class KernelPortsTest extends OnKernelPlane {
     try {
       assertThat(DockerHosts.run(request)).isEqualTo("six-1");
       assertThat(get(host, 5021)).isEqualTo("six-1");
+      assertThat(host.shell("ss -Hltn6"))
+          .as("the mesh stays closed on IPv6")
+          .contains(":5021 ")
+          .doesNotContain(":5000 ");
     } finally {
       remove("six");
     }

@@ -30,6 +30,7 @@ import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.internal.routes.MonitorRoutes;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.time.Time;
 import java.net.InetSocketAddress;
@@ -257,7 +258,7 @@ public final class EngineApi implements AutoCloseable {
       return "unix://" + unix.getPath().toAbsolutePath();
     }
     InetSocketAddress inet = (InetSocketAddress) address;
-    return "tcp://" + inet.getAddress().getHostAddress() + ":" + inet.getPort();
+    return "tcp://" + AddressTexts.of(inet);
   }
 
   /**

@@ -115,7 +115,7 @@ final class NodeOperations {
     return lifecycle.call(
         Operation.CREATE,
         transition -> {
-          AddressSelection places = named.settle(List.of());
+          AddressSelection places = named.settleNew(List.of(), configuredSettings.time());
           NodeSettings chosen = configuredSettings.with(places.inUse(), cluster);
           DataPlanes.requireAddress(chosen);
           TlsWarmUp.end();
@@ -151,7 +151,7 @@ final class NodeOperations {
           JoinToken parsed = JoinToken.parse(token);
           TlsTrial.require(Bootstrap.trial(configuredSettings).credentials());
           List<HostPort> addresses = managers.stream().map(HostPort::parse).toList();
-          AddressSelection places = named.settle(managers);
+          AddressSelection places = named.settleNew(managers, configuredSettings.time());
           NodeSettings chosen = settingsAt(places);
           DataPlanes.requireAddress(chosen);
           DataPlanes.requireReachable(chosen, addresses);
@@ -188,6 +188,7 @@ final class NodeOperations {
         () -> {
           saveIdentity(places, own);
           DataPlanes.requireSame(chosen, admitted.address());
+          DataPlanes.requireFamily(chosen, admitted.ipVersions());
           directory.save(memory);
           return start(
               transition,

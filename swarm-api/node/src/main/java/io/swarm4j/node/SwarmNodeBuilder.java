@@ -95,6 +95,7 @@ public final class SwarmNodeBuilder {
   private ClusterSpec cluster = ClusterSpec.DEFAULT;
   private PlacementOptions placement = PlacementOptions.DEFAULT;
   private boolean publishOnLocalhost;
+  private boolean publishOnIpv6;
   private @Nullable CertificateIssuer externalAuthority;
   private @Nullable UnlockKey unlockKey;
   private AccessPolicy access = AccessPolicy.OPEN;
@@ -552,6 +553,20 @@ public final class SwarmNodeBuilder {
   }
 
   /**
+   * Sets whether the user-space data plane also opens published ports on the IPv6 addresses that
+   * the host has when the node starts. The default is {@code false}. The ports are always open on
+   * the advertised address. For the kernel's data plane, use {@code KernelDocker.meshIpv6}.
+   *
+   * @param publish whether to open the ports on IPv6
+   * @return this builder
+   * @since 0.10.0
+   */
+  public SwarmNodeBuilder publishOnIpv6(boolean publish) {
+    publishOnIpv6 = publish;
+    return this;
+  }
+
+  /**
    * Sets an external certificate authority, which signs the certificates of nodes if the swarm's
    * state does not contain the root certificate's private key. By default there is none.
    *
@@ -744,6 +759,7 @@ public final class SwarmNodeBuilder {
         FailoverSettings.apply(cluster, failover()),
         placement,
         publishOnLocalhost,
+        publishOnIpv6,
         externalAuthority,
         access,
         admission,

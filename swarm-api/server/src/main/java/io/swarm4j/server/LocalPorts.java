@@ -1,5 +1,6 @@
 package io.swarm4j.server;
 
+import io.swarm4j.model.internal.AddressTexts;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -8,6 +9,7 @@ import java.net.NetworkInterface;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,9 +52,7 @@ final class LocalPorts {
             problems.add(
                 purpose
                     + " cannot listen on "
-                    + address.getHostString()
-                    + ":"
-                    + address.getPort()
+                    + AddressTexts.of(address.getHostString(), address.getPort())
                     + " ("
                     + why
                     + "); free the port, or choose another address");
@@ -90,7 +90,10 @@ final class LocalPorts {
       NetworkInterface link = NetworkInterface.getByName(name);
       return link == null
           ? InetAddress.getByName(name.equals("*") ? "0.0.0.0" : name)
-          : link.inetAddresses().filter(Inet4Address.class::isInstance).findFirst().orElse(null);
+          : link.inetAddresses()
+              .filter(each -> each instanceof Inet4Address || !each.isLinkLocalAddress())
+              .min(Comparator.comparing(each -> !(each instanceof Inet4Address)))
+              .orElse(null);
     } catch (IOException unknown) {
       return null;
     }

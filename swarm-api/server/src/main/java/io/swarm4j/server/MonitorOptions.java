@@ -5,6 +5,7 @@ import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.TlsOptions;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.node.SwarmNodeBuilder;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
@@ -113,10 +114,9 @@ final class MonitorOptions {
     String root =
         String.format(
             Locale.ROOT,
-            "%s://%s:%d/",
+            "%s://%s/",
             tls == null ? "http" : "https",
-            address.getHostString(),
-            api.address().getPort());
+            AddressTexts.of(address.getHostString(), api.address().getPort()));
     out.println("live page: " + root + "dashboard/");
     out.println("metrics: " + root + "metrics");
     return api;

@@ -38,6 +38,17 @@ final class Readers {
     }
   }
 
+  /** Validates a value that is either {@code on} or {@code off}. */
+  static final class Switch implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      if (!text.equals("on") && !text.equals("off")) {
+        throw new TypeConversionException("'" + text + "' is neither on nor off");
+      }
+      return text;
+    }
+  }
+
   /** Validates a listen or advertise address. */
   static final class Address implements ITypeConverter<String> {
     @Override

@@ -92,6 +92,14 @@ final class RuntimeOptions {
               + " nftables. Use the same value on all nodes (default: ${DEFAULT-VALUE}).")
   private DataPlaneKind dataPlane = DataPlaneKind.USER_SPACE;
 
+  @Option(
+      names = "--mesh-ipv6",
+      paramLabel = "on|off",
+      converter = Readers.Switch.class,
+      description =
+          "Whether the routing mesh also answers on the IPv6 addresses of this node. The default is on only if the kernel's data plane uses IPv6 between the nodes.")
+  private @Nullable String meshIpv6;
+
   @Mixin private AdmissionOptions admission = new AdmissionOptions();
 
   private volatile boolean keepsLogs;
@@ -157,7 +165,7 @@ final class RuntimeOptions {
    */
   void applyTo(
       SwarmNodeBuilder builder, Path data, JvmImages images, @Nullable SwarmSocket socket) {
-    builder.images(images);
+    builder.images(images).publishOnIpv6("on".equals(meshIpv6));
     admission.hook().ifPresent(builder::admission);
     EngineAddress engine = engine(images);
     if (dataPlane == DataPlaneKind.KERNEL) {
@@ -258,12 +266,13 @@ final class RuntimeOptions {
     return kind(images) == RuntimeKind.DOCKER ? EngineAddress.of(dockerHost) : null;
   }
 
-  private static KernelDocker kernelDocker(@Nullable EngineAddress engine) {
+  private KernelDocker kernelDocker(@Nullable EngineAddress engine) {
     if (engine == null) {
       throw new TypeConversionException(
           "--data-plane kernel works only with containers; add --runtime docker, or remove"
               + " --data-plane kernel");
     }
-    return KernelDocker.on(engine);
+    KernelDocker kernel = KernelDocker.on(engine);
+    return meshIpv6 == null ? kernel : kernel.meshIpv6(meshIpv6.equals("on"));
   }
 }

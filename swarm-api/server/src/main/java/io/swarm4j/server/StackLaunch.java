@@ -8,6 +8,7 @@ import io.swarm4j.compose.Stack;
 import io.swarm4j.internal.api.StacksApi;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.model.internal.Printable;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
@@ -79,7 +80,9 @@ public record StackLaunch(
             Locale.ROOT, "%s is open on port %d of %s%n", service.name(), port.published(), hosts);
         for (String page : hosts.isEmpty() ? List.<String>of() : pages) {
           out.println(
-              "  try  curl http://" + hosts.iterator().next() + ":" + port.published() + page);
+              "  try  curl http://"
+                  + AddressTexts.of(hosts.iterator().next(), port.published())
+                  + page);
         }
       }
     }

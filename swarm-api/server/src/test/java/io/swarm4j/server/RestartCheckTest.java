@@ -92,6 +92,7 @@ class RestartCheckTest {
         "role = worker",
         "data = DIR/w/../m",
         "pull = never",
+        "mesh-ipv6 = on",
         "image-max-age = off",
         "image-disk-limit = 50",
         "restricted = all",

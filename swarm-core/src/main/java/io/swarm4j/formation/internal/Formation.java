@@ -241,7 +241,10 @@ public final class Formation {
       found.add(last.failure());
     }
     if (found.isEmpty() && own.phase() != Phase.FORMED) {
-      found.add("waits for the members " + own.members() + " to form the cluster");
+      MemberList list = own.members();
+      String awaited =
+          list.dns() ? list.size() + " members at " + list.entries().get(0) : "the members " + list;
+      found.add("waits for " + awaited + " to form the cluster");
     }
     return found;
   }

@@ -96,7 +96,7 @@ final class AllocatorState {
     addressForEveryNode = options.addressForEveryNode();
     networks.reloadHostSubnets(tx);
     for (Network network : tx.networks()) {
-      networks.note(network);
+      networks.note(tx, network);
       if (network.spec().ingress() || !network.pools().isEmpty()) {
         dirtyNetworks.add(network.id());
       }
@@ -225,11 +225,11 @@ final class AllocatorState {
       return;
     }
     if (before != null && Holdings.isHolder(before)) {
-      tasks.release(before);
+      tasks.release(tx, before);
       waiters.remove(before.id());
     }
     if (after != null) {
-      tasks.release(after);
+      tasks.release(tx, after);
     } else if (before != null && services.holdsAnything(before.serviceId())) {
       Service service = tx.service(before.serviceId());
       if (service == null || service.isRemoved()) {
@@ -261,7 +261,7 @@ final class AllocatorState {
       waiters.freed(Shortage.Scarce.NETWORKS);
       return;
     }
-    networks.note(after);
+    networks.note(tx, after);
     if (before != null && Objects.equals(before.spec(), after.spec())) {
       return;
     }
@@ -289,6 +289,7 @@ final class AllocatorState {
   boolean work(Transaction tx) {
     now = tx.now();
     tasks.startTurn(tx);
+    networks.lan().releaseEnded(tx);
     if (hostsChanged) {
       hostsChanged = false;
       networks.reloadHostSubnets(tx);

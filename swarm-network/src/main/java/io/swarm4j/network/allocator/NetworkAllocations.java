@@ -40,6 +40,7 @@ final class NetworkAllocations {
   private final SubnetAllocator subnets;
   private final Vnis vnis = new Vnis();
   private final Waiters waiters;
+  private final LanAllocations lan;
   private @Nullable NetworkId ingress;
 
   /**
@@ -65,6 +66,11 @@ final class NetworkAllocations {
     this.addresses = addresses;
     this.waiters = waiters;
     this.later = later;
+    this.lan = new LanAllocations(addresses, waiters);
+  }
+
+  LanAllocations lan() {
+    return lan;
   }
 
   AddressAllocator addresses() {
@@ -88,7 +94,7 @@ final class NetworkAllocations {
   }
 
   /** Records the subnets and the VXLAN identifier of a stored network as allocated. */
-  void note(Network network) {
+  void note(State state, Network network) {
     if (network.spec().ingress()) {
       ingress = network.id();
     }
@@ -96,6 +102,9 @@ final class NetworkAllocations {
       network.pools().forEach(pool -> subnets.take(pool.subnet(), network.id()));
       addresses.open(network.id(), network.pools());
       vnis.restore(network.vni(), network.id());
+      if (network.onLan()) {
+        lan.open(state, network.id());
+      }
     }
   }
 
@@ -105,6 +114,7 @@ final class NetworkAllocations {
     }
     subnets.release(network.id(), network.pools().stream().map(IpPool::subnet).toList());
     addresses.close(network.id());
+    lan.close(network.id());
     vnis.release(network.vni(), network.id());
   }
 
@@ -123,22 +133,37 @@ final class NetworkAllocations {
     List<IpPool> pools = new ArrayList<>(network.pools());
     for (IpPool wanted : network.spec().pools()) {
       if (pools.stream().noneMatch(pool -> pool.subnet().first().equals(wanted.subnet().first()))) {
-        SubnetAllocator.Clash clash = subnets.clash(wanted.subnet(), null);
+        SubnetAllocator.Clash clash =
+            network.onLan()
+                ? clashWithNetworks(tx, wanted.subnet())
+                : subnets.clash(wanted.subnet(), null);
         if (clash != null) {
           return clash.network() == null && isUsualIngress(network)
               ? relocateIngress(tx, network)
               : Shortage.ofNetworks("subnet", refusal(tx, network, clash));
         }
-        pools.add(withGateway(wanted));
+        pools.add(withGateway(network.onLan() ? LanAllocations.withoutHosts(tx, wanted) : wanted));
       }
     }
     Shortage shortage = addDefaults(tx, network, pools);
     if (shortage == null && !pools.equals(network.pools())) {
       int vni = network.vni() == 0 ? vnis.take(id) : network.vni();
-      note(tx.put(network.withPools(pools, vni)));
+      note(tx, tx.put(network.withPools(pools, vni)));
       waiters.freed(id);
     }
     return shortage;
+  }
+
+  /**
+   * Returns an overlap with another network. The routes of hosts do not count, because they lead to
+   * the LAN too.
+   */
+  private static SubnetAllocator.@Nullable Clash clashWithNetworks(State state, Subnet wanted) {
+    SubnetAllocator others = new SubnetAllocator(List.of());
+    state
+        .networks()
+        .forEach(other -> other.pools().forEach(pool -> others.take(pool.subnet(), other.id())));
+    return others.clash(wanted, null);
   }
 
   private static boolean isUsualIngress(Network network) {
@@ -278,6 +303,8 @@ final class NetworkAllocations {
                     + usage.get(0).total()
                     + " addresses are in use"
                 : "the address pools of network '" + name + "' are exhausted: " + pools)
-            + "; remove tasks, or add another address pool to the network");
+            + (network != null && network.onLan()
+                ? "; remove tasks, or create the network with a larger range. A task on a node that is down keeps its address until that node returns or is removed"
+                : "; remove tasks, or add another address pool to the network"));
   }
 }

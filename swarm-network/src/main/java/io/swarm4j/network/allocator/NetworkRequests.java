@@ -6,6 +6,7 @@ import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.internal.LanNetworks;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,10 +70,19 @@ record NetworkRequests(List<Wish> networks, @Nullable Shortage shortage) {
     return !spec.endpoint().ports().isEmpty() || of(scope, spec, null).networks().isEmpty();
   }
 
+  /**
+   * Returns whether tasks on the LAN must also join the ingress network. A host cannot reach its
+   * own macvlan interfaces, so published ports, probes and the name server need an overlay network.
+   */
+  static boolean needsIngressBesideLan(State scope, ServiceSpec spec) {
+    return !LanNetworks.of(scope, scope.confinedTo(), spec).isEmpty()
+        && (!spec.endpoint().ports().isEmpty() || !hasExternalNetwork(scope, spec));
+  }
+
   private static boolean hasExternalNetwork(State scope, ServiceSpec spec) {
     return of(scope, spec, null).networks().stream()
         .map(wish -> scope.network(wish.network()))
-        .anyMatch(network -> network != null && !network.spec().internal());
+        .anyMatch(network -> network != null && !network.spec().internal() && !network.onLan());
   }
 
   /** Returns whether the spec refers to a built-in, node-local network such as {@code host}. */

@@ -121,6 +121,9 @@ final class NodeAllocations {
   }
 
   private static boolean hasSubnet(@Nullable Network network) {
-    return network != null && NetworkLookup.hasAddresses(network) && !network.pools().isEmpty();
+    return network != null
+        && !network.onLan()
+        && NetworkLookup.hasAddresses(network)
+        && !network.pools().isEmpty();
   }
 }

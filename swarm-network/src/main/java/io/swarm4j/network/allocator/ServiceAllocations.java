@@ -15,6 +15,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.allocator.NetworkRequests.Wish;
+import io.swarm4j.network.internal.LanNetworks;
 import io.swarm4j.network.ports.PortAllocator;
 import io.swarm4j.network.ports.PortAllocator.Assignment;
 import io.swarm4j.network.ports.PortConflicts;
@@ -267,7 +268,8 @@ final class ServiceAllocations {
     for (Wish wish : wishes.networks()) {
       int before = vips.size();
       former.stream().filter(vip -> vip.network().equals(wish.network())).forEach(vips::add);
-      if (vips.size() == before) {
+      // Nothing would answer at a virtual address on the LAN.
+      if (vips.size() == before && !LanNetworks.isOnLan(state, wish.network())) {
         List<Ip> fresh = networks.addresses().allocate(wish.network(), service.id());
         if (fresh.isEmpty()) {
           return networks.exhausted(state, wish.network());

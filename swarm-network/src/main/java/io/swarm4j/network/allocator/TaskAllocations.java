@@ -23,6 +23,7 @@ import io.swarm4j.network.allocator.NetworkRequests.Wish;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LanClaims;
 import io.swarm4j.time.Ids;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,7 @@ final class TaskAllocations {
         // Releases the task's addresses now. The task got them and terminated within one
         // transaction, so the allocator will never receive a change that shows the task holding
         // them.
-        release(task);
+        release(tx, task);
       }
     }
     latest.clear();
@@ -104,10 +105,12 @@ final class TaskAllocations {
     return refused;
   }
 
-  /** Releases the addresses of a task. Does nothing if they were already released. */
-  void release(Task task) {
+  /** Releases the addresses of a task, except for those on the LAN that the task may still use. */
+  void release(State state, Task task) {
     for (Attachment held : task.attachments()) {
-      networks.release(held.network(), held.address(), task.id());
+      if (!networks.lan().keeps(state, held.network(), task.id())) {
+        networks.release(held.network(), held.address(), task.id());
+      }
     }
   }
 
@@ -219,7 +222,11 @@ final class TaskAllocations {
             : asked;
     boolean routes =
         NetworkLookup.isRouter(service) && !NetworkRequests.usesNodeLocalNetwork(scope, spec);
-    return routes || NetworkRequests.isRouted(scope, spec) ? wishes.and(ingress, ingress) : wishes;
+    return routes
+            || NetworkRequests.isRouted(scope, spec)
+            || NetworkRequests.needsIngressBesideLan(scope, spec)
+        ? wishes.and(ingress, ingress)
+        : wishes;
   }
 
   private NetworkId defaultNetwork(Transaction scope) {
@@ -257,7 +264,8 @@ final class TaskAllocations {
   private String describeOwner(State state, NetworkId network, Ip address) {
     Id holder = networks.addresses().holder(network, address);
     Task task = holder instanceof TaskId id ? state.task(id) : null;
-    NodeId home = task == null ? null : task.nodeId();
+    LanClaims.Claim claim = holder instanceof TaskId id ? LanClaims.of(state, id) : null;
+    NodeId home = claim != null ? claim.node() : task == null ? null : task.nodeId();
     Node node = home == null ? null : state.node(home);
     if (node == null || node.status().state() != NodeState.DOWN) {
       return "address "

@@ -11,6 +11,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.network.endpoint.BindAddresses;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.endpoint.ServiceBalancing;
@@ -543,12 +544,7 @@ public final class FrontendPlan {
   }
 
   private static String listener(String frontend, InetSocketAddress address) {
-    return "listener "
-        + address.getAddress().getHostAddress()
-        + ":"
-        + address.getPort()
-        + " of "
-        + frontend;
+    return "listener " + AddressTexts.of(address) + " of " + frontend;
   }
 
   private static String backends(List<Backend> backends) {

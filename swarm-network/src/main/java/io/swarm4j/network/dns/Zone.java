@@ -138,7 +138,7 @@ final class Zone {
   private static boolean isOfTheSwarm(Ip address, State state) {
     for (Network network : state.networks()) {
       for (IpPool pool : network.pools()) {
-        if (pool.subnet().contains(address)) {
+        if (!network.onLan() && pool.subnet().contains(address)) {
           return true;
         }
       }

@@ -12,6 +12,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.LanClaims;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +24,9 @@ import java.util.TreeMap;
  * objects.
  *
  * <p>A task owns its addresses until it terminates. It loses them earlier if it is ordered to stop
- * before it was assigned to a node. A service owns its addresses until it is removed and has no
- * tasks left. A node owns its addresses as long as it belongs to the swarm.
+ * before it was assigned to a node. It keeps an address on the LAN until its node has confirmed its
+ * end. A service owns its addresses until it is removed and has no tasks left. A node owns its
+ * addresses as long as it belongs to the swarm.
  *
  * <p>Any manager can compute the snapshot, in time proportional to the number of tasks.
  *
@@ -55,7 +57,21 @@ public record Holdings(Map<NetworkId, SortedMap<Ip, List<Id>>> addresses) {
         holdings.add(attachment.network(), attachment.address(), node.id());
       }
     }
+    for (Network network : state.networks()) {
+      if (network.onLan()) {
+        holdings.addClaims(state, network);
+      }
+    }
     return holdings;
+  }
+
+  private void addClaims(State state, Network network) {
+    for (LanClaims.Claim claim : LanClaims.all(state)) {
+      claim.addresses().stream()
+          .filter(
+              ip -> network.pools().stream().anyMatch(pool -> new AddressPool(pool).isUsable(ip)))
+          .forEach(ip -> add(network.id(), ip, claim.task()));
+    }
   }
 
   /**

@@ -6,6 +6,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
@@ -34,8 +35,10 @@ public final class SubnetConflicts {
     }
     // Checks against the networks of all scopes (tenants), because they share one address space.
     State state = Confinement.whole(seen);
-    SubnetAllocator subnets = new SubnetAllocator(foreignRoutes);
-    subnets.avoidHosts(state.nodes());
+    // The hosts usually have a route to the subnet of a network on their LAN.
+    boolean onLan = seen.confinedTo().isEmpty() && Macvlan.obstacle(spec).isEmpty();
+    SubnetAllocator subnets = new SubnetAllocator(onLan ? List.of() : foreignRoutes);
+    subnets.avoidHosts(onLan ? List.of() : state.nodes());
     for (Network network : state.networks()) {
       if (!network.id().equals(self)) {
         allPools(network).forEach(pool -> subnets.take(pool.subnet(), network.id()));

@@ -3,9 +3,12 @@ package io.swarm4j.internal.admission;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Fault;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.ipam.SubnetConflicts;
 import io.swarm4j.store.State;
@@ -64,7 +67,56 @@ public record NetworkSurroundings(
               "no subnet, because the swarm chooses the subnets of a scope's networks; remove the"
                   + " subnet"));
     }
+    String obstacle = lanObstacle(state.confinedTo(), spec);
+    // A macvlan network that cannot be on the LAN is accepted and ignored, unless it names a
+    // config-only network.
+    if (!obstacle.isEmpty()
+        && (!Macvlan.configFrom(spec).isEmpty()
+            || (spec.driver().equals(Macvlan.DRIVER) && !faults.isEmpty()))) {
+      faults.add(
+          new Fault(
+              Fault.Code.UNSUPPORTED,
+              "driver",
+              spec.driver(),
+              "a network that can join the LAN, which this one cannot, because " + obstacle));
+    }
     return faults;
+  }
+
+  private static String lanObstacle(String scope, NetworkSpec spec) {
+    return scope.isEmpty()
+        ? Macvlan.obstacle(spec)
+        : "only the default scope may use the LAN; use an overlay network, and publish a port";
+  }
+
+  private boolean supportsMacvlan() {
+    return planes.stream().anyMatch(NodeNetwork::supportsMacvlan);
+  }
+
+  /** Returns a network to store. This is the only place that puts a network on the LAN. */
+  public Network newNetwork(State state, NetworkId id, NetworkSpec spec) {
+    return new Network(
+        id,
+        Meta.NEW,
+        spec,
+        List.of(),
+        0,
+        supportsMacvlan() && lanObstacle(state.confinedTo(), spec).isEmpty());
+  }
+
+  /** Returns a warning if a network has the driver macvlan, but its tasks do not join the LAN. */
+  public static Optional<String> macvlanWarning(Network network) {
+    if (network.onLan() || !network.spec().driver().equals(Macvlan.DRIVER)) {
+      return Optional.empty();
+    }
+    String obstacle = lanObstacle(network.scope(), network.spec());
+    return Optional.of(
+        "the macvlan network "
+            + network.name()
+            + " is ignored, and its tasks do not join the LAN, because "
+            + (obstacle.isEmpty()
+                ? "it was created without the kernel's data plane or before version 0.10.0; create it again in a swarm with that data plane"
+                : obstacle));
   }
 
   /**

@@ -17,6 +17,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.store.internal.RequestTable;
@@ -158,7 +159,13 @@ record Proposal(
     if (object instanceof Service service && after instanceof ServiceSpec spec) {
       return service.withSpec(spec);
     } else if (object instanceof Network network && after instanceof NetworkSpec spec) {
-      return new Network(network.id(), network.meta(), spec, network.pools(), network.vni());
+      return new Network(
+          network.id(),
+          network.meta(),
+          spec,
+          network.pools(),
+          network.vni(),
+          network.onLan() && Macvlan.obstacle(spec).isEmpty());
     } else if (object instanceof Secret secret && after instanceof SecretSpec spec) {
       return new Secret(secret.id(), secret.meta(), spec, secret.version());
     } else if (object instanceof Config config && after instanceof ConfigSpec spec) {

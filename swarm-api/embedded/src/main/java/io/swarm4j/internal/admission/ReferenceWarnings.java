@@ -58,6 +58,9 @@ public final class ReferenceWarnings {
       Network network = NetworkLookup.find(state, wish.network());
       if (network != null && state.network(network.id()) == null && isOnNoNode(state, network)) {
         warnings.add(warning(spec.name(), network.name()));
+      } else if (network != null) {
+        NetworkSurroundings.macvlanWarning(network)
+            .ifPresent(warning -> warnings.add(spec.name() + ": " + warning));
       }
     }
     warnings.addAll(

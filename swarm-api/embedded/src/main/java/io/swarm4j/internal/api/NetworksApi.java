@@ -19,6 +19,7 @@ import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Service;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.internal.LanNetworks;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.network.ipam.PoolUsage;
 import io.swarm4j.orchestrator.ServiceWrites;
@@ -72,7 +73,10 @@ public record NetworksApi(Host host) implements Networks {
       LOG.warn(NetworkSurroundings.subnetChangedWarning(tx, spec));
     }
     surroundings.isolationWarning(spec).ifPresent(warning -> RequestWarnings.log(LOG, warning));
-    return tx.put(Network.create(id, usable));
+    Network created = tx.put(surroundings.newNetwork(tx, id, usable));
+    NetworkSurroundings.macvlanWarning(created)
+        .ifPresent(warning -> RequestWarnings.log(LOG, warning));
+    return created;
   }
 
   @Override
@@ -148,12 +152,13 @@ public record NetworksApi(Host host) implements Networks {
   }
 
   /**
-   * Returns whether the service belongs to a tenant's scope and has a task that is attached to the
-   * network. The tasks are checked because a tenant's tasks are also attached to networks that
-   * their spec does not list.
+   * Returns whether the service belongs to a tenant's scope or joins the LAN, and has a task that
+   * is attached to the network. The tasks are checked because such tasks are also attached to
+   * networks that their spec does not list.
    */
   private static boolean hasImplicitAttachment(State state, Service service, Network network) {
-    return !service.scope().isEmpty()
+    return (!service.scope().isEmpty()
+            || !LanNetworks.of(state, service.scope(), service.spec()).isEmpty())
         && state.tasksOf(service.id()).stream()
             .filter(Holdings::isHolder)
             .flatMap(task -> task.attachments().stream())
@@ -221,7 +226,13 @@ public record NetworksApi(Host host) implements Networks {
               .addAll(host.network().surroundings(tx).check(tx, wider, present.id()))
               .orThrow();
           return tx.put(
-              new Network(present.id(), present.meta(), wider, present.pools(), present.vni()));
+              new Network(
+                  present.id(),
+                  present.meta(),
+                  wider,
+                  present.pools(),
+                  present.vni(),
+                  present.onLan()));
         });
   }
 

@@ -187,11 +187,13 @@ final class StackDeployment {
               present.spec()
                   + ": networks do not change; give it another name, or remove the stack first")
           .orThrow();
+      NetworkSurroundings.macvlanWarning(present).ifPresent(warnings::add);
       unchanged.add("network " + spec.name());
       return;
     }
     SpecValidator.newNetwork(tx, spec, surroundings);
-    tx.put(Network.create(ids.network(), spec));
+    NetworkSurroundings.macvlanWarning(tx.put(surroundings.newNetwork(tx, ids.network(), spec)))
+        .ifPresent(warnings::add);
     created.add("network " + spec.name());
   }
 

@@ -10,6 +10,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.model.internal.TaskEnds;
@@ -195,9 +196,7 @@ public final class ServiceProblems {
   }
 
   private static String text(PortProblem port) {
-    return port.address().getHostString()
-        + ":"
-        + port.address().getPort()
+    return AddressTexts.of(port.address().getHostString(), port.address().getPort())
         + (port.node().isEmpty() ? "" : " of node " + port.node())
         + " does not answer: "
         + port.cause();

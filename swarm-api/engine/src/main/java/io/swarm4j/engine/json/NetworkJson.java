@@ -2,6 +2,7 @@ package io.swarm4j.engine.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.compose.Stack;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
@@ -14,6 +15,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.store.View;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +35,11 @@ public final class NetworkJson {
    */
   public static boolean isOfSwarm(byte[] networkCreate) {
     Fields fields = Json.read(networkCreate);
-    return "overlay".equals(fields.text("Driver")) || "swarm".equals(fields.text("Scope"));
+    String driver = fields.text("Driver");
+    // docker stack deploy sends no scope, although services can use only the swarm's networks.
+    boolean ofStack =
+        Macvlan.DRIVER.equals(driver) && fields.map("Labels").containsKey(Stack.NAMESPACE_LABEL);
+    return ofStack || "overlay".equals(driver) || "swarm".equals(fields.text("Scope"));
   }
 
   /** Parses a {@code NetworkCreate} request. */
@@ -52,12 +58,16 @@ public final class NetworkJson {
         "ConfigOnly",
         "this option applies only to networks of a single node; create the network directly on that"
             + " node's Docker Engine");
-    fields.rejectIfSet(
-        "ConfigFrom",
-        "this option applies only to networks of a single node; create the network directly on that"
-            + " node's Docker Engine");
+    String driver = fields.text("Driver", "overlay");
+    String config = fields.object("ConfigFrom", from -> from.text("Network", ""), "");
+    if (!config.isEmpty()) {
+      if (!Macvlan.DRIVER.equals(driver)) {
+        throw Json.refuse("ConfigFrom", config, "none, unless the driver is macvlan");
+      }
+      options.put(Macvlan.CONFIG_FROM, config);
+    }
     spec.name(name)
-        .driver(fields.text("Driver", "overlay"))
+        .driver(driver)
         .labels(fields.map("Labels"))
         .internal(fields.flag("Internal"))
         .attachable(fields.flag("Attachable"))
@@ -114,7 +124,7 @@ public final class NetworkJson {
     node.put("Internal", spec.internal())
         .put("Attachable", spec.attachable())
         .put("Ingress", spec.ingress());
-    node.putObject("ConfigFrom").put("Network", "");
+    node.putObject("ConfigFrom").put("Network", Macvlan.configFrom(spec));
     node.put("ConfigOnly", false).putNull("Containers");
     node.set("Options", Json.map(options(network)));
     node.set("Labels", Json.map(spec.labels()));
@@ -123,7 +133,8 @@ public final class NetworkJson {
 
   private static Map<String, String> options(Network network) {
     Map<String, String> options = new LinkedHashMap<>(network.spec().options());
-    if (network.vni() != 0) {
+    options.remove(Macvlan.CONFIG_FROM);
+    if (network.vni() != 0 && !network.onLan()) {
       options.put(VNIS, Integer.toString(network.vni()));
     }
     if (network.spec().encrypted()) {

@@ -8,6 +8,7 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.internal.Macvlan;
 import java.util.List;
 
 /** Converts between the model's nodes and the Engine API's {@code Node} and {@code NodeSpec}. */
@@ -73,7 +74,7 @@ public final class NodeJson {
       engine.set(
           "Plugins",
           Json.list(
-              description.plugins(),
+              description.plugins().stream().filter(plugin -> !Macvlan.isAccess(plugin)).toList(),
               plugin -> Json.object().put("Type", plugin.type()).put("Name", plugin.name())));
     }
     return json;

@@ -7,6 +7,7 @@ import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.node.internal.membership.DataPlanes;
 import io.swarm4j.node.internal.networkstate.NetworkStatePublisher;
 import io.swarm4j.node.internal.networkstate.NetworkSubscription;
@@ -24,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
@@ -104,7 +106,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       String from =
           call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
                   instanceof InetSocketAddress peer
-              ? peer.getHostString()
+              ? AddressTexts.canonical(peer.getHostString())
               : "an unknown address";
       if (copies.refused(node.node(), incarnation, from, isCopy)) {
         LOG.warn("session from {} refused: {}", from, why);
@@ -303,12 +305,14 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
             new Metadata());
         return;
       }
-      if (message instanceof ToManager.Register register
-          && DataPlanes.lacksKernel(register.description(), manager.store().view().node(self))) {
-        outbox.close(
-            Status.FAILED_PRECONDITION.withDescription(DataPlanes.NEEDS_KERNEL),
-            refusal("data-plane"));
-        return;
+      if (message instanceof ToManager.Register register) {
+        Optional<String> misfit =
+            DataPlanes.refusal(manager.store().view(), self, node.node(), register.description());
+        if (misfit.isPresent()) {
+          outbox.close(
+              Status.FAILED_PRECONDITION.withDescription(misfit.get()), refusal("data-plane"));
+          return;
+        }
       }
       copies.recordMessage(node.node(), incarnation);
       if (message instanceof ToManager.Unfit unfit && !unfit.closing()) {

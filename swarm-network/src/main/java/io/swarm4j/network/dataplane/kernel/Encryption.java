@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.OverlayKey;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.network.allocator.OverlayKeys;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
@@ -131,9 +132,9 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
       policies.put(
           String.format(
               Locale.ROOT,
-              "src %s/32 dst %s/32 proto udp dport %d dir out mark 0x%x mask 0xffffffff",
-              local,
-              peer,
+              "src %s dst %s proto udp dport %d dir out mark 0x%x mask 0xffffffff",
+              only(local),
+              only(peer),
               port,
               MARK),
           String.format(
@@ -144,6 +145,10 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
               MARK));
     }
     return new Encryption(states, policies);
+  }
+
+  private static Subnet only(Ip address) {
+    return new Subnet(address, address.isV4() ? 32 : 128);
   }
 
   /** Returns a summary that omits the secrets, so that they stay out of logs. */

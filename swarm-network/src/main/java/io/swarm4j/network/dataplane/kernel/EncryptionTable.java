@@ -1,5 +1,6 @@
 package io.swarm4j.network.dataplane.kernel;
 
+import io.swarm4j.network.dataplane.kernel.NatTable.Family;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,16 +14,16 @@ import java.util.stream.Collectors;
  *
  * <p>The table of the family {@code bridge} marks each outgoing frame. The frame needs that mark to
  * pass the {@link Gate} of the VXLAN device, and the same mark selects the IPsec policy. The table
- * of the family {@code ip} drops a packet that no policy encrypts, or that arrives unencrypted. It
- * marks decrypted packets for the gate. The table of the family {@code inet} repeats these checks,
- * so that the loss of one table together with the policies does not release plain text.
+ * of the family {@code ip} or {@code ip6} drops a packet that no policy encrypts, or that arrives
+ * unencrypted. It marks decrypted packets for the gate. The table of the family {@code inet}
+ * repeats these checks, so that the loss of one table together with the policies does not release
+ * plain text.
  *
  * @param networks the VXLAN identifiers of the encrypted networks, formatted as nft lists them
+ * @param path the address family of the packets between the nodes
  */
-record EncryptionTable(Set<String> networks, int port) {
+record EncryptionTable(Set<String> networks, int port, Family path) {
   static final String NAME = "swarm4j_esp";
-
-  private static final List<String> FAMILIES = List.of("bridge", "ip", "inet");
 
   private static final int EARLY = -300;
 
@@ -39,20 +40,21 @@ record EncryptionTable(Set<String> networks, int port) {
    * Returns the nftables table that enforces IPsec on the encrypted overlay networks of a
    * configuration.
    */
-  static EncryptionTable of(KernelConfig config, int port) {
+  static EncryptionTable of(KernelConfig config, int port, Family path) {
     return new EncryptionTable(
         config.overlays().stream()
             .filter(KernelConfig.Overlay::encrypted)
             .map(overlay -> String.format(Locale.ROOT, "0x%x", overlay.vni()))
             .collect(Collectors.toCollection(TreeSet::new)),
-        port);
+        port,
+        path);
   }
 
   /** Returns a table that covers the networks of both this table and {@code other}. */
   EncryptionTable with(EncryptionTable other) {
     Set<String> all = new TreeSet<>(networks);
     all.addAll(other.networks);
-    return new EncryptionTable(all, port);
+    return new EncryptionTable(all, port, path);
   }
 
   /**
@@ -61,7 +63,7 @@ record EncryptionTable(Set<String> networks, int port) {
    */
   List<String> create() {
     List<String> commands = new ArrayList<>();
-    for (String family : FAMILIES) {
+    for (String family : List.of("bridge", path.word, "inet")) {
       String table = family + " " + NAME;
       commands.add("add table " + table);
       commands.add("delete table " + table);
@@ -88,9 +90,9 @@ record EncryptionTable(Set<String> networks, int port) {
   }
 
   private List<String> forPackets(String family, String table) {
-    boolean first = family.equals("ip");
-    String ours =
-        (first ? "" : "meta nfproto ipv4 ") + "udp dport " + port + " " + VNI + " @networks ";
+    boolean first = family.equals(path.word);
+    String protocol = path == Family.V4 ? "meta nfproto ipv4 " : "meta nfproto ipv6 ";
+    String ours = (first ? "" : protocol) + "udp dport " + port + " " + VNI + " @networks ";
     // Drops only this host's own packets, because it may forward the VXLAN traffic of others.
     // Another program may have changed either their source address or their mark.
     String plain = ours + "rt ipsec missing ";

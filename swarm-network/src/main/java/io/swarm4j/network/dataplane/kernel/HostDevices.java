@@ -8,6 +8,7 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
 import io.swarm4j.network.dataplane.kernel.Links.Link;
 import io.swarm4j.network.dataplane.kernel.OverlayDevices.Entries;
+import io.swarm4j.network.internal.Underlay;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -215,7 +216,8 @@ final class HostDevices {
    * minus the VXLAN overhead.
    */
   int mtu() {
-    String listing = host.run("ip", "-o", "addr", "show", "to", node + "/32");
+    String listing =
+        host.run("ip", "-o", "addr", "show", "to", node + (node.isV4() ? "/32" : "/128"));
     String[] words = listing.split("\\s+");
     if (words.length < 2) {
       throw new KernelException(
@@ -226,7 +228,7 @@ final class HostDevices {
     }
     String link = host.run("ip", "-o", "link", "show", "dev", words[1]);
     int outer = Integer.parseInt(after(link.split("\\s+"), "mtu", Integer.toString(DEFAULT_MTU)));
-    return Math.min(outer, 65_535) - OverlayDevices.OVERHEAD;
+    return Math.min(outer, 65_535) - OverlayDevices.OVERHEAD - Underlay.extraHeader(node);
   }
 
   /**

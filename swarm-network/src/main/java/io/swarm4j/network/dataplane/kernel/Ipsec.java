@@ -1,6 +1,7 @@
 package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.NatTable.Family;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,7 +20,6 @@ final class Ipsec {
   private static final Pattern STATE =
       Pattern.compile("(?ms)^(src \\S+ dst \\S+)\\s+(proto esp spi \\w+).*?\\boseq (0x\\w+)");
   private static final long RENEWAL_THRESHOLD = 1L << 31;
-  private static final String PROBE = "src 127.0.0.1 dst 127.0.0.1 proto esp spi 0x53344a00";
 
   private final NamespaceTools host;
 
@@ -28,23 +28,28 @@ final class Ipsec {
   }
 
   /** Returns what the kernel lacks for IPsec and its nftables rules, or an empty string. */
-  String checkSupport() {
-    String feature = "ESP with AES-GCM (CONFIG_INET_ESP, CONFIG_CRYPTO_GCM)";
+  String checkSupport(Family path) {
+    String feature =
+        "ESP with AES-GCM ("
+            + (path == Family.V4 ? "CONFIG_INET_ESP" : "CONFIG_INET6_ESP")
+            + ", CONFIG_CRYPTO_GCM)";
+    String loopback = path == Family.V4 ? "127.0.0.1" : "::1";
+    String probe = "src " + loopback + " dst " + loopback + " proto esp spi 0x53344a00";
     try {
-      addProbe();
-      host.ip(List.of("xfrm state delete " + PROBE));
+      addProbe(probe);
+      host.ip(List.of("xfrm state delete " + probe));
       feature = "nftables for bridges and inet (CONFIG_NF_TABLES_BRIDGE, CONFIG_NFT_FIB_INET)";
-      host.checkNft(new EncryptionTable(Set.of("0x1"), 1).create());
+      host.checkNft(new EncryptionTable(Set.of("0x1"), 1, path).create());
       return "";
     } catch (KernelException refused) {
       return "the kernel lacks " + feature + ": " + refused.getMessage();
     }
   }
 
-  private void addProbe() {
+  private void addProbe(String probe) {
     String key = "aead rfc4106(gcm(aes)) 0x" + "00".repeat(20) + " 128";
     try {
-      host.ip(List.of("xfrm state add " + PROBE + " mode transport " + key));
+      host.ip(List.of("xfrm state add " + probe + " mode transport " + key));
     } catch (KernelException refused) {
       // A process that was killed during the check has left its probe behind.
       if (!String.valueOf(refused.getMessage()).contains("File exists")) {
@@ -117,7 +122,7 @@ final class Ipsec {
         .keySet()
         .forEach(id -> present.put(id, wanted.states().getOrDefault(id, "")));
     Encryption found = new Encryption(present, Map.of());
-    begin(found, wanted, new EncryptionTable(Set.of(), table.port()), table);
+    begin(found, wanted, new EncryptionTable(Set.of(), table.port(), table.path()), table);
     end(found, wanted, table, table);
   }
 

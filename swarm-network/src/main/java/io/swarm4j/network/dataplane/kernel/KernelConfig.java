@@ -214,7 +214,8 @@ public record KernelConfig(
    * @param internal whether the network has no external connectivity; the runtime that sets the
    *     tasks' routes must enforce this
    * @param pathMtu the MTU of the path between nodes if it is lower than the MTU of their
-   *     interfaces; otherwise 0
+   *     interfaces; otherwise 0. If the nodes use IPv6, its 20 additional header bytes are already
+   *     subtracted
    */
   public record Overlay(
       int vni,

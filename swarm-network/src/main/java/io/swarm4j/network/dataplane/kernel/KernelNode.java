@@ -14,6 +14,7 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelPlanner.ConnectedContainer;
 import io.swarm4j.network.dns.Askers.Outlook;
+import io.swarm4j.network.internal.LanNetworks;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -335,6 +336,7 @@ public final class KernelNode {
     }
     KernelConfig next = applying;
     return known.attachments().stream()
+        .filter(attachment -> !LanNetworks.isOnLan(view, attachment.network()))
         .allMatch(
             attachment ->
                 self.attachments().stream()

@@ -11,6 +11,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
+import io.swarm4j.network.internal.Underlay;
 import io.swarm4j.network.ipam.HostRoutes;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
@@ -56,9 +57,11 @@ public final class KernelPlane implements AutoCloseable {
   private volatile String noEncryption = "the check has not finished yet";
   private volatile String noIpv6 = "the check has not finished yet";
   private volatile boolean closed;
+  private volatile Ip node;
 
   private KernelPlane(Builder builder) {
     loop = builder.loop;
+    node = builder.node;
     host = builder.namespace;
     kernel = new KernelState(builder.namespace, builder.node, builder.port, builder.commands);
     foreign = new ForeignPorts(kernel::listeners);
@@ -74,10 +77,9 @@ public final class KernelPlane implements AutoCloseable {
   /**
    * Returns a builder for a plane.
    *
-   * @param node the node's IPv4 address on the network that connects the nodes
+   * @param node the node's address on the network that connects the nodes
    * @param loop the loop on which the plane does its blocking work; it is closed together with the
    *     plane
-   * @throws io.swarm4j.model.InvalidSpecException if {@code node} is not an IPv4 address
    */
   public static Builder builder(Ip node, Loop loop) {
     return new Builder(node, loop);
@@ -170,6 +172,7 @@ public final class KernelPlane implements AutoCloseable {
   public void useDataPath(Ip local, Ip advertised, int probePort) {
     loop.execute(
         () -> {
+          node = local;
           kernel.useDataPath(local, advertised, probePort);
           if (reservations != null) {
             reservations.moveTo(local);
@@ -419,7 +422,7 @@ public final class KernelPlane implements AutoCloseable {
                   + noEncryption
                   + "; alternatively, encrypt the underlying network between the nodes"));
     }
-    MtuOption.fault(spec).ifPresent(faults::add);
+    MtuOption.fault(spec, Underlay.extraHeader(node)).ifPresent(faults::add);
     long v4 = spec.pools().stream().filter(pool -> pool.subnet().address().isV4()).count();
     long v6 = spec.pools().size() - v4;
     if (v4 > 1 || v6 > 1) {
@@ -537,13 +540,6 @@ public final class KernelPlane implements AutoCloseable {
     private Builder(Ip node, Loop loop) {
       this.node = node;
       this.loop = loop;
-      Check.of("KernelPlane")
-          .that(
-              node.isV4(),
-              "node",
-              node,
-              "an IPv4 address, because overlay traffic between nodes uses IPv4")
-          .orThrow();
     }
 
     /** Sets the network namespace of the host. The default is the namespace of this process. */

@@ -14,6 +14,7 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Target;
 import io.swarm4j.network.dns.Askers.Outlook;
+import io.swarm4j.network.internal.LanNetworks;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
@@ -223,7 +224,7 @@ final class KernelPlanner {
       if (isolation.isRouter(task)) {
         reached.add(ServiceContribution.ROUTED);
       }
-      if (own.size() > 1) {
+      if (own.size() > 1 && !LanNetworks.joins(state, task)) {
         gateway = gateway(state, task);
       }
       if (detour == null) {

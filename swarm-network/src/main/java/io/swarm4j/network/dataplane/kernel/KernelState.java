@@ -88,7 +88,7 @@ final class KernelState {
    */
   void replace(KernelConfig config) {
     keyed = config;
-    EncryptionTable encrypted = EncryptionTable.of(config, port(config));
+    EncryptionTable encrypted = encryptionTable(config);
     if (!encrypted.networks().isEmpty()) {
       ipsec.replace(encryption(config), encrypted);
     }
@@ -123,7 +123,7 @@ final class KernelState {
             + " firewall that drops them");
     if (probes != 0) {
       tryToAdd(
-          ProbeChain.create(port(config), probes),
+          ProbeChain.create(Family.of(local), port(config), probes),
           "cannot add the nftables rule that receives probes of the data path, so the doctor will"
               + " report this node as unreachable");
     }
@@ -134,6 +134,10 @@ final class KernelState {
 
   private Encryption encryption(KernelConfig config) {
     return Encryption.of(node, local, port(config), config);
+  }
+
+  private EncryptionTable encryptionTable(KernelConfig config) {
+    return EncryptionTable.of(config, port(config), Family.of(local));
   }
 
   private IsolationTable isolation(KernelConfig config) {
@@ -162,7 +166,7 @@ final class KernelState {
    * Returns the reason why this host cannot encrypt overlay networks, or an empty string if it can.
    */
   String noEncryption() {
-    String lack = ipsec.checkSupport();
+    String lack = ipsec.checkSupport(Family.of(local));
     return lack.isEmpty() ? gates.checkSupport() : lack;
   }
 
@@ -203,7 +207,7 @@ final class KernelState {
   /** Restores the IPsec states, policies and rules, and returns those that were lost. */
   List<Difference> restoreEncryption() {
     Encryption wanted = encryption(keyed);
-    EncryptionTable table = EncryptionTable.of(keyed, port(keyed));
+    EncryptionTable table = encryptionTable(keyed);
     List<Difference> lost = ipsec.differences(wanted, table);
     if (!lost.isEmpty()) {
       ipsec.replace(wanted, table);
@@ -262,8 +266,8 @@ final class KernelState {
     keyed = after;
     Encryption last = encryption(before);
     Encryption next = encryption(after);
-    EncryptionTable table = EncryptionTable.of(before, port(before));
-    EncryptionTable nextTable = EncryptionTable.of(after, port(after));
+    EncryptionTable table = encryptionTable(before);
+    EncryptionTable nextTable = encryptionTable(after);
     ipsec.begin(last, next, table, nextTable);
     // Isolates both the old and the new networks during the change. A tenant's network must be
     // isolated for as long as its bridge exists, and the bridges are only created and deleted
@@ -318,7 +322,7 @@ final class KernelState {
     List<Difference> found = new ArrayList<>();
     found.addAll(devices.differences(config.overlays()));
     found.addAll(tasks.differences(config));
-    found.addAll(ipsec.differences(encryption(config), EncryptionTable.of(config, port(config))));
+    found.addAll(ipsec.differences(encryption(config), encryptionTable(config)));
     Differences.add("nftables of the host", host, NatTable.ofHost(config), found);
     found.addAll(isolation(config).differences(host));
     found.addAll(MissingRules.inChains(host, hostTables(config)));
@@ -342,6 +346,7 @@ final class KernelState {
     host.nft(Family.V4.removal());
     removeIpv6();
     removeIsolation();
+    ProbeChain.remove(host);
     routing.remove();
   }
 

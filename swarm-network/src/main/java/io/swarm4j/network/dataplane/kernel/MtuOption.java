@@ -25,24 +25,26 @@ final class MtuOption {
   /**
    * Returns the value of the option, or 0 if it is absent or invalid. A network that an earlier
    * version created may have an invalid value.
+   *
+   * @param extra the bytes that IPv6 between the nodes needs, which are subtracted from the value
    */
-  static int of(NetworkSpec spec) {
+  static int of(NetworkSpec spec, int extra) {
     String text = spec.options().getOrDefault(NAME, "");
     int value = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
-    return value >= least(spec) && value <= MAX_COUNT ? value : 0;
+    return value >= least(spec) + extra && value <= MAX_COUNT ? value - extra : 0;
   }
 
   /** Returns the fault to report if the option has an invalid value. */
-  static Optional<Fault> fault(NetworkSpec spec) {
+  static Optional<Fault> fault(NetworkSpec spec, int extra) {
     String text = spec.options().getOrDefault(NAME, "0");
-    return text.equals("0") || of(spec) != 0
+    return text.equals("0") || of(spec, extra) != 0
         ? Optional.empty()
         : Optional.of(
             new Fault(
                 Fault.Code.UNSUPPORTED,
                 "options." + NAME,
                 text,
-                "the MTU between the nodes, from " + least(spec) + " to " + MAX_COUNT));
+                "the MTU between the nodes, from " + (least(spec) + extra) + " to " + MAX_COUNT));
   }
 
   private static int least(NetworkSpec spec) {

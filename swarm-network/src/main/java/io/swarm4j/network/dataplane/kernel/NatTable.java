@@ -7,6 +7,7 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Target;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.VirtualService;
+import io.swarm4j.network.internal.Underlay;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -516,10 +517,12 @@ record NatTable(
         -100 + LATER,
         List.of(NAMES, "ip daddr != " + LOOPBACK + " " + bound, open, ofScope),
         commands);
+    String relayed = "ip daddr " + Underlay.RELAY_TARGET + " ";
     createHook(
         "output",
         -100 + LATER,
-        List.of(NAMES, bound, open, "ip daddr 127.0.0.1 " + port),
+        List.of(
+            NAMES, bound, open, "ip daddr 127.0.0.1 " + port, relayed + port, relayed + "reject"),
         commands);
     commands.addAll(family.addFilter("loopback", "prerouting", -300, NO_LOOPBACK));
   }

@@ -11,6 +11,9 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
+import io.swarm4j.network.internal.LanNetworks;
+import io.swarm4j.network.internal.Underlay;
+import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
@@ -170,6 +173,7 @@ final class Overlays {
     List<Remote> remotes = new ArrayList<>();
     Set<Ip> present = new HashSet<>();
     Map<NodeId, Ip> underlay = new HashMap<>();
+    Ip self = underlayAddress(state, node);
     locations
         .of(network.id())
         .forEach(
@@ -180,11 +184,19 @@ final class Overlays {
                 }
               } else if (ip.isV4() || ipv6 != null) {
                 Ip address = underlay.computeIfAbsent(at.node(), id -> underlayAddress(state, id));
-                if (address != null) {
+                // A VXLAN device rejects destinations of the other address family.
+                if (address != null && (self == null || self.isV4() == address.isV4())) {
                   remotes.add(new Remote(ip, at.link(), address));
                 }
               }
             });
+    if (network.spec().ingress() && state.networks().stream().anyMatch(Network::onLan)) {
+      // A task on the LAN would send its replies there. It therefore does not count as local, so
+      // that the clients of its published ports are masqueraded.
+      state.tasksOn(node).stream()
+          .filter(task -> Holdings.isHolder(task) && LanNetworks.joins(state, task))
+          .forEach(task -> task.attachments().forEach(each -> present.remove(each.address())));
+    }
     return new Part(
         new Overlay(
             network.vni(),
@@ -194,7 +206,7 @@ final class Overlays {
             remotes,
             network.spec().encrypted(),
             network.spec().internal(),
-            MtuOption.of(network.spec())),
+            MtuOption.of(network.spec(), self == null ? 0 : Underlay.extraHeader(self))),
         present);
   }
 

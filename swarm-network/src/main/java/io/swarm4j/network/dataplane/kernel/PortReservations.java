@@ -91,7 +91,7 @@ final class PortReservations implements AutoCloseable {
       return bind(port, port.bind());
     }
     NetworkChannel everywhere = port.port() == NAME_SERVER_PORT ? null : bind(port, ANY);
-    return everywhere != null ? everywhere : bind(port, node);
+    return everywhere != null || !node.isV4() ? everywhere : bind(port, node);
   }
 
   private @Nullable NetworkChannel bind(PublishedPort port, Ip at) {

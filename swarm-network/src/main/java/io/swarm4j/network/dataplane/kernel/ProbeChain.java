@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The nftables rules in the host's {@link NatTable} that receive probe packets. Nodes send probes
- * to each other to test whether overlay traffic gets through.
+ * The nftables rules that receive probe packets. Nodes send probes to each other to test whether
+ * overlay traffic gets through.
  *
  * <p>A probe is a VXLAN packet that is sent to the VXLAN port, so that firewalls treat it like
  * overlay traffic. Once a probe has passed all filter chains, these rules redirect it to a socket
@@ -24,6 +24,13 @@ final class ProbeChain {
   private static final int VNI_IS_VALID = 0x08000000;
   private static final int BEHIND_FILTERS = 1000;
 
+  /**
+   * The table for IPv6. The rule for IPv4 is in the host's {@link NatTable}, which always exists.
+   */
+  private static final String NAME = "swarm4j_probes";
+
+  private static final String TABLE = "ip6 " + NAME;
+
   private ProbeChain() {}
 
   static byte[] header() {
@@ -34,7 +41,7 @@ final class ProbeChain {
    * Returns the nft commands that redirect probes from the VXLAN port {@code overlays} to the local
    * port {@code socket}.
    */
-  static List<String> create(int overlays, int socket) {
+  static List<String> create(Family path, int overlays, int socket) {
     String rule =
         "udp dport "
             + overlays
@@ -44,6 +51,24 @@ final class ProbeChain {
             + MARK
             + " udp dport set "
             + socket;
-    return Family.V4.addFilter("probes", "input", BEHIND_FILTERS, List.of(rule));
+    if (path == Family.V4) {
+      return path.addFilter("probes", "input", BEHIND_FILTERS, List.of(rule));
+    }
+    return List.of(
+        "add table " + TABLE,
+        "add chain "
+            + TABLE
+            + " probes { type filter hook input priority "
+            + BEHIND_FILTERS
+            + "; }",
+        "flush chain " + TABLE + " probes",
+        "add rule " + TABLE + " probes " + rule);
+  }
+
+  /** Removes the table for IPv6, if the host has it. */
+  static void remove(NamespaceTools host) {
+    if (host.table("ip6", NAME) != null) {
+      host.nft(List.of("delete table " + TABLE));
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
+import io.swarm4j.network.dataplane.kernel.NatTable.Family;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,14 +106,15 @@ class EncryptionTest {
     assertThat(at(A, config(false, keys(1, 3), B))).isEqualTo(Encryption.NONE);
     assertThat(at(A, config(true, keys(1, 3)))).isEqualTo(Encryption.NONE);
     assertThat(at(A, config(true, List.of(), B))).isEqualTo(Encryption.NONE);
-    assertThat(EncryptionTable.of(config(false, keys(1, 3), B), PORT).networks()).isEmpty();
+    assertThat(EncryptionTable.of(config(false, keys(1, 3), B), PORT, Family.V4).networks())
+        .isEmpty();
   }
 
   @Test
   void aRotationAddsBeforeItChangesAndRemovesLast() {
     KernelConfig before = config(true, keys(1, 3), B);
     KernelConfig after = config(true, keys(2, 4), B);
-    EncryptionTable table = EncryptionTable.of(before, PORT);
+    EncryptionTable table = EncryptionTable.of(before, PORT, Family.V4);
     ipsec.begin(at(A, before), at(A, after), table, table);
     assertThat(told).hasSize(1);
     List<String> begun = told.get(0).lines().toList();
@@ -132,8 +134,8 @@ class EncryptionTest {
   void packetsAreMarkedFromBeforeAnOverlayIsCreatedUntilItIsRemoved() {
     KernelConfig plain = config(false, keys(1, 3), B);
     KernelConfig encrypted = config(true, keys(1, 3), B);
-    EncryptionTable none = EncryptionTable.of(plain, PORT);
-    EncryptionTable marks = EncryptionTable.of(encrypted, PORT);
+    EncryptionTable none = EncryptionTable.of(plain, PORT, Family.V4);
+    EncryptionTable marks = EncryptionTable.of(encrypted, PORT, Family.V4);
     ipsec.begin(at(A, plain), at(A, encrypted), none, marks);
     assertThat(told.get(told.size() - 1))
         .contains("networks { 0x1001 }", "meta ipsec missing drop", "meta mark set 0x0053344a");
@@ -149,7 +151,7 @@ class EncryptionTest {
   void aNodeThatStartsWithoutPeersStillMarksThePacketsOfItsEncryptedNetworks() {
     KernelConfig alone = config(true, keys(1, 1));
 
-    ipsec.replace(at(A, alone), EncryptionTable.of(alone, PORT));
+    ipsec.replace(at(A, alone), EncryptionTable.of(alone, PORT, Family.V4));
 
     assertThat(told)
         .filteredOn(line -> line.startsWith("nft"))
@@ -199,7 +201,7 @@ class EncryptionTest {
     Set<String> fresh = at(A, config(true, keys(4, 4), B)).states().keySet();
     at(A, config(true, keys(1, 3), B)).states().keySet().forEach(id -> list(id, 7));
 
-    ipsec.replace(at(A, after), EncryptionTable.of(after, PORT));
+    ipsec.replace(at(A, after), EncryptionTable.of(after, PORT, Family.V4));
 
     assertThat(stateChanges())
         .containsExactlyElementsOf(

@@ -7,6 +7,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.NatTable.Family;
 import io.swarm4j.testing.Surroundings;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
@@ -88,8 +89,8 @@ class IpsecTest {
                       + " mask 0xffffffff",
                   "priority 5344 tmpl src 10.77.0.1 dst 10.77.0.2 proto esp spi 0x00abcdef reqid"
                       + " 5452874 mode transport"));
-      EncryptionTable none = new EncryptionTable(Set.of(), 4789);
-      EncryptionTable marks = new EncryptionTable(Set.of("0x1001", "0x1002"), 4789);
+      EncryptionTable none = new EncryptionTable(Set.of(), 4789, Family.V4);
+      EncryptionTable marks = new EncryptionTable(Set.of("0x1001", "0x1002"), 4789, Family.V4);
       ipsec.begin(Encryption.NONE, intended, none, marks);
       assertThat(ipsec.differences(intended, marks)).isEmpty();
 

@@ -13,6 +13,8 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Target;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.VirtualService;
+import io.swarm4j.network.dataplane.kernel.NatTable.Family;
+import io.swarm4j.network.internal.Underlay;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.Surroundings;
 import io.swarm4j.time.RealTime;
@@ -626,8 +628,8 @@ class KernelPlaneTest {
   @Test
   void packetsOfAnEncryptedOverlayNeitherLeaveNorEnterUnencrypted() throws Exception {
     assertThat(reaches("a", B, PATIENT)).isTrue();
-    EncryptionTable none = new EncryptionTable(Set.of(), 4789);
-    EncryptionTable marks = new EncryptionTable(Set.of("0x1001"), 4789);
+    EncryptionTable none = new EncryptionTable(Set.of(), 4789, Family.V4);
+    EncryptionTable marks = new EncryptionTable(Set.of("0x1001"), 4789, Family.V4);
     Ipsec receiver = ipsec("h2");
     receiver.begin(Encryption.NONE, Encryption.NONE, none, marks);
     assertThat(reaches("a", B, 1)).as("what comes in as it is, is dropped").isFalse();
@@ -704,5 +706,15 @@ class KernelPlaneTest {
     apply(0, config(4, 0, List.of(A)));
     assertThat(hosts.answers("ext", "10.77.0.1", 8080, 3)).containsExactly("a");
     assertThat(diagnose(0, false)).isEmpty();
+  }
+
+  @Test
+  void ipv6RelayReachesPublishedPortsButNoProgramOfTheHost() throws Exception {
+    serve(2, B);
+    hosts.serve("h1");
+
+    assertThat(hosts.get("h1", Underlay.RELAY_TARGET, 8080)).isEqualTo("b");
+    assertThat(hosts.get("h1", "127.0.0.1", 80)).isEqualTo("h1");
+    assertThat(hosts.get("h1", Underlay.RELAY_TARGET, 80)).isEqualTo("refused");
   }
 }

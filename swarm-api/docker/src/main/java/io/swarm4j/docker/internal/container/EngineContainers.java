@@ -11,6 +11,7 @@ import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineStream;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.internal.Macvlan;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -85,8 +86,9 @@ public record EngineContainers(EngineConnection engine) {
     if ("host".equals(found.getHostConfig().getNetworkMode())) {
       return Ip.v4(127, 0, 0, 1);
     }
-    return found.getNetworkSettings().getNetworks().values().stream()
-        .map(ContainerNetwork::getIpAddress)
+    return found.getNetworkSettings().getNetworks().entrySet().stream()
+        .filter(each -> !Macvlan.isEngineNetwork(each.getKey()))
+        .map(each -> each.getValue().getIpAddress())
         .filter(text -> text != null && !text.isEmpty())
         .map(Ip::parse)
         .findFirst()

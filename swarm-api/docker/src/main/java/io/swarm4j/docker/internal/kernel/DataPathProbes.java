@@ -7,6 +7,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
+import io.swarm4j.network.internal.Underlay;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import java.net.InetSocketAddress;
@@ -321,7 +322,12 @@ final class DataPathProbes {
         Duration limit = size == needed ? FULL_SIZE_LIMIT : REPEAT.multipliedBy(2);
         Optional<Integer> smaller = SMALLER_SIZES.stream().filter(each -> each < size).findFirst();
         if (!silent.isEmpty() && loop.now().isBefore(began.plus(limit))) {
-          silent.forEach(peer -> send(peer, REQUEST, size - IP_AND_UDP_HEADERS));
+          silent.forEach(
+              peer ->
+                  send(
+                      peer,
+                      REQUEST,
+                      size - IP_AND_UDP_HEADERS - Underlay.extraHeader(peer.address())));
           loop.schedule(REPEAT, () -> ask(silent, size, began));
         } else if (!silent.isEmpty() && smaller.isPresent()) {
           ask(silent, smaller.get(), loop.now());

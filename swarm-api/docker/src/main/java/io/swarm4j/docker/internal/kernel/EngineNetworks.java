@@ -11,6 +11,7 @@ import com.github.dockerjava.api.model.Network.Ipam;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,11 +69,11 @@ public final class EngineNetworks {
    */
   Set<String> networksWithoutContainers() {
     Set<String> names = new TreeSet<>();
-    engine
-        .calls()
-        .listNetworksCmd()
-        .withFilter("label", List.of(LABEL + "=network"))
-        .exec()
+    engine.calls().listNetworksCmd().exec().stream()
+        .filter(
+            each ->
+                Macvlan.isEngineNetwork(each.getName())
+                    || (each.getLabels() != null && "network".equals(each.getLabels().get(LABEL))))
         .forEach(each -> names.add(each.getName()));
     if (!names.isEmpty()) {
       for (Container each : engine.calls().listContainersCmd().withShowAll(true).exec()) {

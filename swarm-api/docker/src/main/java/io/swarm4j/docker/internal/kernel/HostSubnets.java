@@ -124,7 +124,7 @@ final class HostSubnets {
     for (Network network : states.get().networks()) {
       for (IpPool pool : network.pools().isEmpty() ? network.spec().pools() : network.pools()) {
         own.stream()
-            .filter(pool.subnet()::overlaps)
+            .filter(subnet -> !network.onLan() && pool.subnet().overlaps(subnet))
             .findFirst()
             .ifPresent(subnet -> found.add(conflict(network, pool.subnet(), subnet)));
       }

@@ -8,10 +8,14 @@ import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerPlan;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.Macvlan;
+import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
@@ -53,6 +57,7 @@ public final class KernelNetworking implements ContainerNetworking {
 
   final HostSubnets host = new HostSubnets();
 
+  final HostLan lan;
   private final EngineNetworks networks;
   private final Runnable enter;
   private final Object survey = new Object();
@@ -68,18 +73,21 @@ public final class KernelNetworking implements ContainerNetworking {
    */
   public KernelNetworking(EngineConnection engine, Runnable enter) {
     this.enter = enter;
+    this.lan = new HostLan(engine);
     this.networks = new EngineNetworks(engine);
   }
 
   @Override
   public Attachments attach(TaskContext task) {
     List<Attachment> attachments = task.task().attachments();
-    if (attachments.isEmpty()) {
+    if (attachments.isEmpty() && lan.networksOf(task).isEmpty()) {
       refuseForScope(task, "bridge");
       return ContainerPlan.onNetwork("bridge");
     }
     Map<NetworkId, Overlay> overlays =
-        await(node.thenCompose(present -> present.ready(task.task())), "the task's networks");
+        attachments.isEmpty()
+            ? Map.of()
+            : await(node.thenCompose(present -> present.ready(task.task())), "the task's networks");
     int mtu = await(node.thenCompose(KernelNode::mtu), "the MTU of the overlay networks");
     List<NetworkEndpoint> endpoints = new ArrayList<>();
     List<String> nameservers = new ArrayList<>();
@@ -101,13 +109,57 @@ public final class KernelNetworking implements ContainerNetworking {
         nameservers.add(overlay.address().toString());
       }
     }
+    lan.networksOf(task).forEach(network -> endpoints.add(joinLan(task.task(), network)));
     if (endpoints.isEmpty()) {
       throw EngineFailures.startFailed(
           "none of the task's networks is an IPv4 overlay network in the task's scope; attach the"
               + " service to such a network");
     }
     return new Attachments(
-        endpoints.get(0).network(), endpoints, nameservers.subList(0, 1), Map.of(), List.of());
+        endpoints.get(0).network(),
+        endpoints,
+        nameservers.stream().limit(1).toList(),
+        Map.of(),
+        List.of());
+  }
+
+  private synchronized NetworkEndpoint joinLan(Task task, Network network) {
+    String name = Macvlan.engineNetwork(network.id());
+    used.computeIfAbsent(task.id(), id -> new TreeSet<>()).add(name);
+    removeUnused();
+    try {
+      lan.provide(network);
+    } catch (DockerException refused) {
+      throw EngineFailures.startFailed(
+          "the container engine could not create the macvlan network "
+              + network.name()
+              + " from "
+              + Macvlan.describe(Macvlan.access(network.spec()))
+              + ": "
+              + EngineFailures.text(refused));
+    }
+    if (!NetworkLookup.hasAddresses(network)) {
+      return new NetworkEndpoint(name, Ip.v4(0), null, List.of());
+    }
+    Ip address =
+        task.attachments().stream()
+            .filter(each -> each.network().equals(network.id()))
+            .map(Attachment::address)
+            .filter(Ip::isV4)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    EngineFailures.startFailed(
+                        "the task has no IPv4 address on the macvlan network "
+                            + network.name()
+                            + "; give that network an IPv4 subnet"));
+    // The MAC address moves with the IP address, so that the neighbors' ARP caches stay valid.
+    return new NetworkEndpoint(
+        name,
+        address,
+        ipv6(task.attachments(), network.id()),
+        List.of(),
+        KernelPlane.linkAddress(address));
   }
 
   /**
@@ -165,6 +217,7 @@ public final class KernelNetworking implements ContainerNetworking {
 
   @Override
   public void started(TaskContext task, long pid) {
+    lan.routeThroughLan(task, pid);
     await(
         node.thenCompose(
             present -> present.started(task.task().id(), NetworkNamespace.ofProcess(pid))),
@@ -212,6 +265,7 @@ public final class KernelNetworking implements ContainerNetworking {
         host.engineNetworks(
             networks.foreignSubnets(any -> true),
             networks.foreignSubnets("bridge"::equals).keySet());
+        lan.readConfigs();
       } catch (RuntimeException unknown) {
         LOG.debug(
             "the container engine's networks could not be listed; they will be listed again when"

@@ -21,6 +21,7 @@ import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import io.swarm4j.network.dns.AddressHolders;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.dns.DnsServer;
+import io.swarm4j.network.internal.Underlay;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -28,6 +29,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -36,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -68,11 +71,14 @@ public final class KernelPlaneSession {
   private final Loop loop;
   private final HostWatch host;
   private final HostSubnets hostSubnets;
+  private final HostLan lan;
   private final KernelPlane plane;
-  private final Ipv6HostPorts ipv6Ports;
+  private final Ipv6Ports ipv6Ports;
+  private final boolean meshIpv6;
   private final ContainerTools tools;
   private final AddressHolders holders = new AddressHolders();
   private final CompletableFuture<KernelNode> node;
+  private Set<Ipv6Ports.Port> relayed = Set.of();
   private volatile @Nullable KernelNameSockets names;
   private volatile @Nullable DataPathProbes probes;
   private volatile @Nullable AutoCloseable watch;
@@ -84,11 +90,14 @@ public final class KernelPlaneSession {
       Ip address,
       NetworkNamespace namespace,
       NodeOptions options,
-      Time time) {
+      Time time,
+      boolean meshIpv6) {
     this.tools = tools;
+    this.meshIpv6 = meshIpv6;
     enter = networking::enterHost;
     node = networking.node;
     hostSubnets = networking.host;
+    lan = networking.lan;
     String name = "swarm-" + options.name();
     loop = time.newLoop(name + "-network");
     plane =
@@ -97,10 +106,22 @@ public final class KernelPlaneSession {
             .reservePorts(enter)
             .build();
     path = DataPathSocket.open(address, plane, enter, time, name + "-data-path");
-    host = new HostWatch(namespace, enter, plane, hostSubnets, path::check, time, name);
-    ipv6Ports =
-        new Ipv6HostPorts(name + "-ipv6", time, enter, path::local, () -> node.join().held());
+    host =
+        new HostWatch(
+            namespace,
+            enter,
+            plane,
+            hostSubnets,
+            () -> {
+              lan.readInterfaces();
+              path.check();
+            },
+            time,
+            name);
+    ipv6Ports = new Ipv6Ports(name + "-ipv6", time, enter, path::local, () -> node.join().held());
     host.start();
+    host.moved(); // Reads the interfaces now, so that the node usually registers with them.
+
     if (tools.engine().isPodman()) {
       tools.work().execute(this::enableForwarding);
     }
@@ -127,7 +148,7 @@ public final class KernelPlaneSession {
    * and any network problems added.
    */
   public NodeDescription describe(NodeDescription description) {
-    NodeDescription all = hostSubnets.complete(description);
+    NodeDescription all = lan.complete(hostSubnets.complete(description));
     String trouble = probes == null ? "" : probes().trouble();
     String between = all.trouble().isEmpty() || trouble.isEmpty() ? "" : "; ";
     return all.withDataPathAddress(path.wanted().toString())
@@ -172,6 +193,7 @@ public final class KernelPlaneSession {
   public void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {
     problems = () -> problems(id, states.get());
     hostSubnets.follow(states);
+    lan.follow(states);
     View start = states.get();
     KernelNode made =
         new KernelNode(id, plane, loop, start, overlays -> names().listenOn(overlays));
@@ -216,7 +238,7 @@ public final class KernelPlaneSession {
       NodeId id, KernelNode made, View start, Supplier<View> states, ChangeFeed feed) {
     holders.reset(start);
     made.reset(start);
-    ipv6Ports.follow(Ipv6HostPorts.portsOf(start, id));
+    relayIpv6(id, made, start);
     ChangeFeed.Listener kernel = made.listener(() -> {});
     watch =
         feed.follow(
@@ -233,7 +255,7 @@ public final class KernelPlaneSession {
                             change.latest() instanceof Service
                                 || (change.latest() instanceof Task task
                                     && id.equals(task.nodeId())))) {
-                  ipv6Ports.follow(Ipv6HostPorts.portsOf(commit.after(), id));
+                  relayIpv6(id, made, commit.after());
                 }
               }
 
@@ -242,6 +264,27 @@ public final class KernelPlaneSession {
                 follow(id, made, states.get(), states, feed);
               }
             });
+  }
+
+  /**
+   * Updates the IPv6 relay once the kernel has applied a state. Only then is it known which ports
+   * belong to other programs of the host.
+   */
+  private void relayIpv6(NodeId id, KernelNode made, View state) {
+    Set<Ipv6Ports.Port> ports = Ipv6Ports.portsOf(state, id, meshIpv6);
+    if (!ports.equals(relayed)) {
+      relayed = ports;
+      ipv6Ports.retain(ports);
+      Callbacks.thenRun(
+          made.inForce(state.revision()),
+          () ->
+              loop.execute(
+                  () -> {
+                    if (ports.equals(relayed)) {
+                      ipv6Ports.follow(ports);
+                    }
+                  }));
+    }
   }
 
   public List<Fault> unsupported(NetworkSpec spec) {
@@ -311,7 +354,11 @@ public final class KernelPlaneSession {
    */
   private CompletionStage<List<Difference>> narrowPaths(KernelNode made) {
     return made.mtu()
-        .thenCompose(overlayMtu -> probes().checkPacketSize(overlayMtu + VXLAN_OVERHEAD))
+        .thenCompose(
+            overlayMtu ->
+                probes()
+                    .checkPacketSize(
+                        overlayMtu + VXLAN_OVERHEAD + Underlay.extraHeader(path.local())))
         .exceptionally(noInterface -> List.of());
   }
 

@@ -21,6 +21,7 @@ import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.EngineContainers;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NodeId;
@@ -254,7 +255,10 @@ public final class OwnedContainers {
   }
 
   private static ContainerNetwork place(NetworkEndpoint endpoint) {
-    var ipam = new ContainerNetwork.Ipam().withIpv4Address(endpoint.address().toString());
+    var ipam = new ContainerNetwork.Ipam();
+    if (!endpoint.address().equals(Ip.v4(0))) {
+      ipam.withIpv4Address(endpoint.address().toString());
+    }
     if (endpoint.ipv6() != null) {
       ipam.withIpv6Address(endpoint.ipv6().toString());
     }

@@ -15,6 +15,7 @@ import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ public final class NetworkNames {
     Set<String> names = new HashSet<>(filters.get(NETWORK));
     for (Network network : view.networks()) {
       if (names.contains(network.name()) || names.contains(network.id().toString())) {
-        names.add(KernelDocker.engineNetwork(network.id()));
+        names.add(onEngine(network));
       }
     }
     filters.put(NETWORK, names);
@@ -80,7 +81,7 @@ public final class NetworkNames {
     new TaskPorts(view).addTo(container);
     ContainerAttachments.dropNameServerOfNode(container, container.at("/Config/Labels"));
     for (Network network : view.networks()) {
-      String engines = KernelDocker.engineNetwork(network.id());
+      String engines = onEngine(network);
       if (container.path("HostConfig") instanceof ObjectNode host
           && host.path("NetworkMode").asText().equals(engines)) {
         host.put("NetworkMode", network.name());
@@ -94,7 +95,7 @@ public final class NetworkNames {
           String address = known.path("IPAddress").asText();
           // Derives the MAC address from the IP address, because the container engine may report a
           // MAC address that the data plane has since replaced.
-          if (!address.isEmpty()) {
+          if (!address.isEmpty() && !network.onLan()) {
             known.put("MacAddress", KernelDocker.linkAddress(Ip.parse(address)));
           }
           places.set(network.name(), known.put("NetworkID", network.id().toString()));
@@ -115,10 +116,7 @@ public final class NetworkNames {
     ObjectNode event = Json.object(line);
     for (Network network : of(access).view.networks()) {
       if (event.path("Type").asText().equals(NETWORK)
-          && event
-              .at("/Actor/Attributes/name")
-              .asText()
-              .equals(KernelDocker.engineNetwork(network.id()))) {
+          && event.at("/Actor/Attributes/name").asText().equals(onEngine(network))) {
         event.withObject("/Actor").put("ID", network.id().toString());
         event
             .withObject("/Actor/Attributes")
@@ -135,5 +133,11 @@ public final class NetworkNames {
     List<ObjectNode> known = new ArrayList<>();
     containers.forEach(each -> known.add(forClients((ObjectNode) each)));
     return known;
+  }
+
+  private static String onEngine(Network network) {
+    return network.onLan()
+        ? Macvlan.engineNetwork(network.id())
+        : KernelDocker.engineNetwork(network.id());
   }
 }

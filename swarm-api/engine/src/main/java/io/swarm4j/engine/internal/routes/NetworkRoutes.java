@@ -21,12 +21,14 @@ import io.swarm4j.engine.json.Fields;
 import io.swarm4j.engine.json.FilterJson;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.NetworkJson;
+import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.model.BuiltInNetworks;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.network.ipam.PoolUsage;
@@ -41,6 +43,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /networks}. */
@@ -101,7 +105,8 @@ public final class NetworkRoutes {
     ArrayNode others = Json.array();
     theirs.forEach(
         each -> {
-          if (!each.path("Labels").has(KernelDocker.NETWORK_LABEL)) {
+          if (!each.path("Labels").has(KernelDocker.NETWORK_LABEL)
+              && !Macvlan.isEngineNetwork(each.path("Name").asText())) {
             others.add(each);
           }
         });
@@ -194,7 +199,12 @@ public final class NetworkRoutes {
                     201,
                     Json.object()
                         .put("Id", network.id().toString())
-                        .put("Warning", String.join("; ", body.warnings()))));
+                        .put(
+                            "Warning",
+                            Stream.concat(
+                                    body.warnings().stream(),
+                                    NetworkSurroundings.macvlanWarning(network).stream())
+                                .collect(Collectors.joining("; ")))));
   }
 
   private CompletionStage<Response> remove(Call call) {

@@ -1,12 +1,19 @@
 package io.swarm4j.node.internal.config;
 
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.AddressTexts;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An address can be set on the node's builder, or as an option of {@code init} or {@code join}.
  * The most recent setting wins. An option overrides the builder's setting, but a later change of
  * the builder's setting overrides the option. An address that the node has chosen automatically is
- * kept for as long as the host has it.
+ * kept for as long as the host has it. Only {@link #settleNew} chooses IPv6, and a node never
+ * changes the family of an address by itself.
  *
  * @param inUse the concrete addresses that the node uses, as derived from {@code named}
  * @param named the addresses or interface names that the user has specified
@@ -27,6 +35,11 @@ import org.jspecify.annotations.Nullable;
 public record AddressSelection(
     NodeAddresses inUse, NodeAddresses named, NodeAddresses configured, String link) {
   private static final String LOOPBACK = "127.0.0.1";
+
+  /** How long a new node waits for IPv4, which a booting host often gets later than IPv6. */
+  private static final Duration IPV4_WAIT = Duration.ofSeconds(5);
+
+  private static final Duration IPV4_POLL = Duration.ofMillis(250);
 
   /**
    * Returns the initial selection of a node that has no saved addresses. Call {@link #settle} on
@@ -44,7 +57,7 @@ public record AddressSelection(
   public AddressSelection with(
       @Nullable String listen, @Nullable String advertise, @Nullable String dataAddress) {
     return new AddressSelection(
-        inUse, named.with(listen, advertise, dataAddress), configured, link);
+        inUse, named.with(listen, advertise, dataAddress).canonical(), configured, link);
   }
 
   /**
@@ -63,7 +76,7 @@ public record AddressSelection(
     boolean own =
         named.listensAnywhere()
             && entry.port() == named.listener().port()
-            && HostAddresses.read().usable().contains(entry.host());
+            && HostAddresses.read().ipv4().usable().contains(entry.host());
     return own
         ? foundAt(entry.host())
         : new AddressSelection(
@@ -145,8 +158,70 @@ public record AddressSelection(
 
   AddressSelection settle(HostAddresses host, List<String> managers) {
     HostPort listen = named.listener();
-    String at = resolve(host, listen.host(), inUse.listener().host(), false);
+    String at =
+        resolve(
+            host, listen.host(), inUse.listensAnywhere() ? null : inUse.listener().host(), false);
     return choose(host, new HostPort(at, listen.port()), managers, false);
+  }
+
+  /**
+   * Works like {@link #settle}, but for a node that is about to create or join a swarm. If the host
+   * or a named interface has only IPv6, this method waits a few seconds for IPv4, and then uses
+   * IPv6.
+   */
+  public AddressSelection settleNew(List<String> managers, Time time) {
+    return settleNew(HostAddresses::read, () -> pause(time), managers);
+  }
+
+  AddressSelection settleNew(
+      Supplier<HostAddresses> reader, Runnable pause, List<String> managers) {
+    HostAddresses host = reader.get();
+    for (long polls = IPV4_WAIT.dividedBy(IPV4_POLL);
+        polls > 0 && !withIpv6(host, managers).equals(this);
+        polls--) {
+      pause.run();
+      host = reader.get();
+    }
+    return withIpv6(host, managers).settle(host, managers);
+  }
+
+  private static void pause(Time time) {
+    try (Loop loop = time.newLoop("swarm-addresses")) {
+      CompletableFuture<Boolean> over = new CompletableFuture<>();
+      loop.schedule(IPV4_POLL, () -> over.complete(true));
+      new Waiting(time).join(over);
+    }
+  }
+
+  /** Returns a copy that uses an IPv6 address wherever the node must choose and has no IPv4. */
+  private AddressSelection withIpv6(HostAddresses host, List<String> managers) {
+    String listen = onlyIpv6(host, named.listener().host());
+    String advertised =
+        named.advertise() == null && named.listensAnywhere()
+            ? ownIpv6(host, managers)
+            : onlyIpv6(host, named.advertisedHost());
+    return new AddressSelection(
+        inUse.with(listen, advertised, onlyIpv6(host, named.dataAddress())),
+        named,
+        configured,
+        link);
+  }
+
+  /** Returns an IPv6 address of an interface that has no IPv4 address, and otherwise null. */
+  private static @Nullable String onlyIpv6(HostAddresses host, @Nullable String name) {
+    return name == null || !host.ipv4().on(name).isEmpty()
+        ? null
+        : host.ipv6().on(name).stream().findFirst().orElse(null);
+  }
+
+  /** Returns the IPv6 address to advertise, or null if the host or its managers use IPv4. */
+  private static @Nullable String ownIpv6(HostAddresses host, List<String> managers) {
+    if (!host.ipv4().usable().isEmpty()
+        || managers.stream().anyMatch(each -> isLoopback(HostPort.parse(each).host()))) {
+      return null;
+    }
+    String source = host.ipv6().sourceAddressToward(managers);
+    return source != null ? source : host.ipv6().usable().stream().findFirst().orElse(null);
   }
 
   /**
@@ -174,7 +249,9 @@ public record AddressSelection(
         new NodeAddresses(
             listen,
             new HostPort(advertised, told == null ? 0 : told.port()),
-            data == null ? null : resolve(host, data, inUse.dataAddress(), running)),
+            data == null
+                ? null
+                : resolve(host, AddressTexts.canonical(data), inUse.dataAddress(), running)),
         named,
         configured,
         host.linkOf(advertised));
@@ -187,9 +264,13 @@ public record AddressSelection(
    * @param last the address that the node has used so far, which is preferred if the interface
    *     still has it
    */
-  private static String resolve(
-      HostAddresses host, String name, @Nullable String last, boolean running) {
-    List<String> ofLink = host.on(name);
+  private String resolve(HostAddresses host, String name, @Nullable String last, boolean running) {
+    boolean ipv6 =
+        last != null
+            ? AddressTexts.isIpv6(last)
+            : host.ipv4().on(name).isEmpty()
+                && AddressTexts.isIpv6(Objects.toString(inUse.advertisedHost(), ""));
+    List<String> ofLink = (ipv6 ? host.ipv6() : host.ipv4()).on(name);
     if (!ofLink.isEmpty()) {
       return last != null && ofLink.contains(last) ? last : ofLink.get(0);
     } else if (running && last != null) {
@@ -197,17 +278,19 @@ public record AddressSelection(
       // get a new one.
       return last;
     } else if (host.links().contains(name)) {
-      throw new UnavailableException("interface " + name + " has no IPv4 address");
+      throw new UnavailableException(
+          "interface " + name + " has no " + (ipv6 ? "IPv6" : "IPv4") + " address");
     }
     return name;
   }
 
   private String derive(
-      HostAddresses host, @Nullable String before, List<String> managers, boolean running) {
+      HostAddresses whole, @Nullable String before, List<String> managers, boolean running) {
     String last = before == null || (isLoopback(before) && !running) ? null : before;
-    if (last != null && host.has(last)) {
+    if (last != null && whole.has(last)) {
       return last;
     }
+    HostAddresses host = whole.familyOf(last);
     List<String> ofLink = last == null ? List.of() : host.on(link);
     List<String> usable = host.usable();
     if (!ofLink.isEmpty()) {
@@ -234,7 +317,9 @@ public record AddressSelection(
   }
 
   public static boolean isLoopback(String host) {
-    return host.startsWith("127.") || host.equals("::1") || host.equals("localhost");
+    return host.startsWith("127.")
+        || AddressTexts.canonical(host).equals("::1")
+        || host.equals("localhost");
   }
 
   /**

@@ -117,7 +117,9 @@ public final class AddressWatch {
       }
     }
     List<String> found =
-        lasts ? lost(present).stream().map(each -> lossMessage(each, present)).toList() : List.of();
+        lasts
+            ? lost(present).stream().map(each -> lossMessage(each, present.familyOf(each))).toList()
+            : List.of();
     found.stream().filter(each -> !troubles.contains(each)).forEach(LOG::warn);
     troubles = found;
   }

@@ -1,13 +1,16 @@
 package io.swarm4j.node.internal.config;
 
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.AddressTexts;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,10 +19,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the IPv4 addresses of this host.
+ * A snapshot of the IP addresses of this host.
  *
  * @param links the names of the host's network interfaces
  * @param routes returns the source address that the host uses to reach a peer, or null if there is
@@ -31,10 +35,15 @@ public record HostAddresses(
   private static final Pattern OF_CONTAINERS =
       Pattern.compile("docker0|docker_gwbridge|br-[0-9a-f]{12}|veth.*|s4j[bx][0-9]+");
 
+  private static final Path IPV6_ADDRESSES = Path.of("/proc/thread-self/net/if_inet6");
+
+  /** The flags IFA_F_TEMPORARY, IFA_F_DADFAILED and IFA_F_DEPRECATED of Linux. */
+  private static final int UNSTABLE = 0x01 | 0x08 | 0x20;
+
   /**
    * An address and the name of the network interface that has it.
    *
-   * @param usable whether other machines may be able to reach the address
+   * @param usable whether other machines may be able to reach the address, also in the long term
    */
   record Entry(String address, String link, boolean usable) {}
 
@@ -45,13 +54,13 @@ public record HostAddresses(
   public static HostAddresses read() {
     List<Entry> all = new ArrayList<>();
     Set<String> links = new HashSet<>();
+    Set<Ip> unstable = unstable();
     try {
       for (NetworkInterface link : Collections.list(NetworkInterface.getNetworkInterfaces())) {
         links.add(link.getName());
         link.getInterfaceAddresses().stream()
-            .filter(each -> each.getAddress() instanceof Inet4Address)
             .sorted(Comparator.comparing(InterfaceAddress::getNetworkPrefixLength))
-            .map(each -> entry(link, each.getAddress()))
+            .map(each -> entry(link, each.getAddress(), unstable))
             .forEach(all::add);
       }
     } catch (SocketException unknown) {
@@ -62,12 +71,35 @@ public record HostAddresses(
     return new HostAddresses(all, links, HostAddresses::source);
   }
 
-  private static Entry entry(NetworkInterface link, InetAddress address) {
+  /** Returns the IPv6 addresses that the host will soon give up. Only Linux reports them. */
+  private static Set<Ip> unstable() {
+    try {
+      return unstable(Files.readAllLines(IPV6_ADDRESSES));
+    } catch (IOException unknown) {
+      return Set.of();
+    }
+  }
+
+  /** Returns the temporary, deprecated and duplicate addresses in the lines of {@code if_inet6}. */
+  static Set<Ip> unstable(List<String> lines) {
+    return lines.stream()
+        .map(line -> line.strip().split(" +", -1))
+        .filter(columns -> (Long.parseLong(columns[4], 16) & UNSTABLE) != 0)
+        .map(
+            columns ->
+                new Ip(
+                    Long.parseUnsignedLong(columns[0], 0, 16, 16),
+                    Long.parseUnsignedLong(columns[0], 16, 32, 16)))
+        .collect(Collectors.toSet());
+  }
+
+  private static Entry entry(NetworkInterface link, InetAddress address, Set<Ip> unstable) {
     boolean usable =
         !OF_CONTAINERS.matcher(link.getName()).matches()
             && !address.isLinkLocalAddress()
+            && !unstable.contains(Ip.of(address))
             && isConnected(link);
-    return new Entry(address.getHostAddress(), link.getName(), usable);
+    return new Entry(Ip.of(address).toString(), link.getName(), usable);
   }
 
   private static boolean isConnected(NetworkInterface link) {
@@ -84,7 +116,7 @@ public record HostAddresses(
       // socket does this without sending a packet.
       route.connect(peer.resolve());
       InetAddress source = route.getLocalAddress();
-      return source.isAnyLocalAddress() ? null : source.getHostAddress();
+      return source.isAnyLocalAddress() ? null : AddressTexts.canonical(source.getHostAddress());
     } catch (IOException noRoute) {
       return null;
     }
@@ -95,7 +127,8 @@ public record HostAddresses(
    * address}, which proves that the address is local.
    */
   public static boolean isOwnSource(String address) {
-    return address.equals(source(new HostPort(address, HostPort.DEFAULT_PORT)));
+    return AddressTexts.canonical(address)
+        .equals(source(new HostPort(address, HostPort.DEFAULT_PORT)));
   }
 
   boolean has(@Nullable String address) {
@@ -107,11 +140,56 @@ public record HostAddresses(
    * it.
    */
   String linkOf(@Nullable String address) {
+    String wanted = address == null ? "" : AddressTexts.canonical(address);
     return all.stream()
-        .filter(each -> each.address().equals(address))
+        .filter(each -> each.address().equals(wanted))
         .map(Entry::link)
         .findFirst()
         .orElse("");
+  }
+
+  /** Returns the part of this snapshot that has the IPv4 addresses. */
+  HostAddresses ipv4() {
+    return new HostAddresses(
+        all.stream().filter(each -> !AddressTexts.isIpv6(each.address())).toList(), links, routes);
+  }
+
+  /**
+   * Returns the part of this snapshot that has the usable IPv6 addresses. Its routes have only such
+   * addresses as their sources, although the host itself prefers temporary addresses.
+   */
+  HostAddresses ipv6() {
+    List<Entry> stable =
+        all.stream().filter(each -> each.usable() && AddressTexts.isIpv6(each.address())).toList();
+    return new HostAddresses(stable, links, peer -> closest(stable, routes.apply(peer)));
+  }
+
+  /** Returns the part of this snapshot that has the family of the given address. */
+  HostAddresses familyOf(@Nullable String address) {
+    return address != null && AddressTexts.isIpv6(address) ? ipv6() : ipv4();
+  }
+
+  /**
+   * Returns the candidate on the interface of an address that shares the longest prefix with it.
+   */
+  private @Nullable String closest(List<Entry> candidates, @Nullable String address) {
+    if (address == null || !has(address)) {
+      return null;
+    }
+    Ip wanted = Ip.parse(address);
+    return candidates.stream()
+        .filter(each -> each.link().equals(linkOf(address)))
+        .map(each -> Ip.parse(each.address()))
+        .min(Comparator.comparing(each -> new Ip(each.hi() ^ wanted.hi(), each.lo() ^ wanted.lo())))
+        .map(Ip::toString)
+        .orElse(null);
+  }
+
+  /**
+   * Returns the host's IPv6 addresses, except for temporary, link-local and container addresses.
+   */
+  public List<Ip> stableIpv6() {
+    return ipv6().usable().stream().map(Ip::parse).toList();
   }
 
   /** Returns the addresses of the given network interface. */

@@ -1,6 +1,7 @@
 package io.swarm4j.node.internal.config;
 
 import io.swarm4j.model.Check;
+import io.swarm4j.model.internal.AddressTexts;
 import java.net.InetSocketAddress;
 import java.util.regex.Pattern;
 
@@ -67,6 +68,11 @@ public record HostPort(String host, int port) {
    */
   public InetSocketAddress unresolved() {
     return InetSocketAddress.createUnresolved(host, port);
+  }
+
+  /** Returns this address with the canonical spelling of its host. */
+  HostPort canonical() {
+    return new HostPort(AddressTexts.canonical(host), port);
   }
 
   /** Returns an address with the same host and the given port. */

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.config;
 
+import io.swarm4j.model.internal.AddressTexts;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,14 @@ public record NodeAddresses(
         newDataAddress == null ? dataAddress : newDataAddress);
   }
 
+  /** Returns a copy whose listen and advertise addresses have their canonical spelling. */
+  NodeAddresses canonical() {
+    return new NodeAddresses(
+        listen == null ? null : listen.canonical(),
+        advertise == null ? null : advertise.canonical(),
+        dataAddress);
+  }
+
   /** Returns the listen address, which is {@code 0.0.0.0:2377} by default. */
   HostPort listener() {
     return listen == null ? ANYWHERE : listen;
@@ -38,7 +47,7 @@ public record NodeAddresses(
 
   /** Returns whether the node listens on all addresses of its host. */
   public boolean listensAnywhere() {
-    return ANY.contains(listener().host());
+    return ANY.contains(AddressTexts.canonical(listener().host()));
   }
 
   /** Returns the host part of the advertise address, or null if no advertise address is set. */

@@ -4,6 +4,7 @@ import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.node.internal.config.HostPort;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -113,7 +114,7 @@ public final class MemberLists {
       boolean v4 = Stream.of(all).anyMatch(Inet4Address.class::isInstance);
       return Stream.of(all)
           .filter(each -> !v4 || each instanceof Inet4Address)
-          .map(each -> new HostPort(each.getHostAddress(), name.port()).toString())
+          .map(each -> AddressTexts.of(each.getHostAddress(), name.port()))
           .distinct()
           .toList();
     } catch (UnknownHostException unknown) {

@@ -8,11 +8,13 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.network.dataplane.LoopbackLease;
 import io.swarm4j.node.internal.config.AddressSelection;
 import io.swarm4j.node.internal.config.Advertised;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeSettings;
+import io.swarm4j.store.State;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class DataPlanes {
 
   /** The refusal of a node without the kernel's data plane in a swarm that uses it. */
-  public static final String NEEDS_KERNEL =
+  private static final String NEEDS_KERNEL =
       "this swarm uses the kernel data plane; start this node with the kernel data plane, too"
           + " (--runtime docker --data-plane kernel)";
 
@@ -61,13 +63,77 @@ public final class DataPlanes {
    * This method may block on a DNS lookup.
    */
   public static String configureDataPath(NodeNetwork own, NodeSettings settings) {
-    String node =
-        own.address().isEmpty()
-            ? lookUp("advertise", Advertised.address(settings, 0).host())
-            : own.address();
-    String data = settings.dataAddress();
-    own.useDataPath(data == null || data.equals(node) ? node : lookUp("dataAddress", data));
+    String node = nodeAddress(own, settings);
+    own.useDataPath(dataPath(node, settings));
     return node;
+  }
+
+  private static String nodeAddress(NodeNetwork own, NodeSettings settings) {
+    return own.address().isEmpty()
+        ? lookUp("advertise", Advertised.address(settings, 0).host())
+        : own.address();
+  }
+
+  private static String dataPath(String node, NodeSettings settings) {
+    String data = settings.dataAddress();
+    return data == null || data.equals(node) ? node : lookUp("dataAddress", data);
+  }
+
+  /** Returns the IP versions of the other nodes' data paths, or both versions if none is known. */
+  static List<Integer> ipVersions(State state, NodeId node) {
+    List<Integer> used =
+        state.nodes().stream()
+            .filter(other -> !other.id().equals(node))
+            .map(other -> other.description().dataPathAddress())
+            .filter(address -> !address.isEmpty())
+            .map(DataPlanes::ipVersion)
+            .distinct()
+            .toList();
+    return used.isEmpty() ? List.of(4, 6) : used;
+  }
+
+  private static int ipVersion(String address) {
+    return AddressTexts.isIpv6(address) ? 6 : 4;
+  }
+
+  /** Rejects a joining node whose kernel data plane has another address family than the swarm's. */
+  public static void requireFamily(NodeSettings settings, List<Integer> ipVersions) {
+    NodeNetwork own = settings.runtime().network();
+    if (own != null) {
+      familyProblem(dataPath(nodeAddress(own, settings), settings), ipVersions)
+          .ifPresent(
+              problem -> {
+                throw new ConflictException(problem);
+              });
+    }
+  }
+
+  private static Optional<String> familyProblem(String address, List<Integer> ipVersions) {
+    String family = "IPv" + ipVersions.get(0);
+    return ipVersions.contains(ipVersion(address))
+        ? Optional.empty()
+        : Optional.of(
+            "the kernel's data plane of this swarm uses "
+                + family
+                + " between its nodes, but this node would use "
+                + address
+                + "; give the host an "
+                + family
+                + " address, and name it in --advertise-addr or --data-path-addr (advertise or data-path-addr in node.conf)");
+  }
+
+  /** Returns the reason why the data plane of a registering node does not fit its swarm. */
+  public static Optional<String> refusal(
+      State state, NodeId leader, NodeId node, NodeDescription description) {
+    if (lacksKernel(description, state.node(leader))) {
+      return Optional.of(NEEDS_KERNEL);
+    }
+    String address = description.dataPathAddress();
+    Node known = state.node(node);
+    return address.isEmpty()
+            || (known != null && known.description().dataPathAddress().equals(address))
+        ? Optional.empty()
+        : familyProblem(address, ipVersions(state, node));
   }
 
   private static String lookUp(String setting, String host) {
@@ -123,7 +189,7 @@ public final class DataPlanes {
    * Checks whether the leader runs the kernel's data plane, and a registering node runs the one in
    * user space.
    */
-  public static boolean lacksKernel(NodeDescription node, @Nullable Node leader) {
+  private static boolean lacksKernel(NodeDescription node, @Nullable Node leader) {
     return leader != null
         && !leader.description().dataPathAddress().isEmpty()
         && node.relay() != null
@@ -189,6 +255,6 @@ public final class DataPlanes {
                     + settings.hostname()
                     + " advertises "
                     + address
-                    + " for the kernel's data plane, which other machines cannot reach; give the host an IPv4 address and name it in the setting advertise or data-path-addr, or use the user-space data plane, which also works over IPv6");
+                    + " for the kernel's data plane, which other machines cannot reach; give the host an IPv4 address or an IPv6 address, and name it in the setting advertise or data-path-addr");
   }
 }

@@ -119,7 +119,12 @@ public final class JoinService {
     return certify(node, request.bytes())
         .thenApply(
             certified ->
-                new Admission(certified, node.status().address(), managers(view()), availability));
+                new Admission(
+                    certified,
+                    node.status().address(),
+                    managers(view()),
+                    availability,
+                    DataPlanes.ipVersions(view(), node.id())));
   }
 
   private Node admit(Transaction tx, JoinRequest request) {

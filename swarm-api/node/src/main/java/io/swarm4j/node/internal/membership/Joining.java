@@ -60,7 +60,11 @@ public final class Joining {
    * addresses and, for a manager, the Raft group.
    */
   public record Result(
-      NodeCredentials credentials, String address, List<String> managers, @Nullable Group group) {
+      NodeCredentials credentials,
+      String address,
+      List<String> managers,
+      @Nullable Group group,
+      List<Integer> ipVersions) {
 
     /**
      * Combines the leader's response with the key pair for which the node requested its
@@ -74,7 +78,8 @@ public final class Joining {
               new Trust(Certificates.parse(admission.certified().roots()))),
           admission.address(),
           admission.managers(),
-          admission.certified().group());
+          admission.certified().group(),
+          admission.ipVersions());
     }
   }
 

@@ -144,7 +144,8 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
     Stream.concat(Stream.of(service.spec()), service.history().stream().map(SpecRevision::spec))
         .flatMap(spec -> spec.task().networks().stream())
         .flatMap(wish -> Stream.ofNullable(NetworkLookup.find(scope, wish.network())))
-        .forEach(network -> topics.add(network.id()));
+        // A task whose engine allocates its LAN address has no attachment to subscribe by.
+        .forEach(network -> topics.add(network.onLan() ? EVERYONE : network.id()));
     return Set.copyOf(topics);
   }
 
@@ -156,7 +157,8 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
    */
   boolean includes(StoreObject object, Set<NetworkId> itsTopics) {
     if (object instanceof Network network) {
-      return topics.contains(network.id())
+      return network.onLan()
+          || topics.contains(network.id())
           || Stream.concat(network.pools().stream(), network.spec().pools().stream())
               .anyMatch(pool -> hostSubnets.stream().anyMatch(pool.subnet()::overlaps));
     }

@@ -22,6 +22,7 @@ import io.swarm4j.network.dataplane.UserSpacePlane;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.ports.PortKey;
 import io.swarm4j.node.internal.config.Advertised;
+import io.swarm4j.node.internal.config.HostAddresses;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeSettings;
 import io.swarm4j.node.internal.pki.OwnCredentials;
@@ -42,6 +43,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,6 +176,11 @@ public final class HostDataPlane implements AutoCloseable {
 
   /** Returns the local addresses on which published ports are opened for other machines. */
   private static List<Ip> outside(NodeSettings settings) {
+    List<Ip> ipv6 = settings.publishOnIpv6() ? HostAddresses.read().stableIpv6() : List.of();
+    return Stream.concat(advertised(settings).stream(), ipv6.stream()).distinct().toList();
+  }
+
+  private static List<Ip> advertised(NodeSettings settings) {
     String advertised = Advertised.address(settings, 0).host();
     List<Ip> own = ownAddress(advertised);
     String behind = own.isEmpty() ? Advertised.localAddressBehind(advertised) : null;

@@ -250,11 +250,17 @@ public final class NodeProtocol {
    * @param managers the addresses of the managers
    * @param availability the availability with which the node was admitted; older managers omit it
    *     and admit every node as active
+   * @param ipVersions the IP versions that the node's kernel data plane may use between the nodes;
+   *     older managers omit the list and use only version 4
    */
   public record Admission(
-      Certified certified, String address, List<String> managers, Availability availability) {
-
+      Certified certified,
+      String address,
+      List<String> managers,
+      Availability availability,
+      List<Integer> ipVersions) {
     public Admission {
+      ipVersions = ipVersions == null || ipVersions.isEmpty() ? List.of(4) : ipVersions;
       availability = Objects.requireNonNullElse(availability, Availability.ACTIVE);
     }
   }

@@ -4,6 +4,7 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
@@ -195,7 +196,7 @@ public final class NodeServer implements AutoCloseable {
       Throwable cause = taken.getCause() == null ? taken : taken.getCause();
       throw new UnavailableException(
           "cannot listen on "
-              + new HostPort(address.getHostString(), address.getPort())
+              + AddressTexts.of(address.getHostString(), address.getPort())
               + ": "
               + reason(cause)
               + "; choose another address to listen on"

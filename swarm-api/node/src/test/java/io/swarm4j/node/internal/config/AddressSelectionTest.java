@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Ip;
 import io.swarm4j.time.VirtualTime;
 import java.io.IOException;
 import java.io.StringReader;
@@ -209,5 +210,75 @@ class AddressSelectionTest {
 
     assertThat(listed.inUse().advertisedHost()).isEqualTo(first.host());
     assertThat(moved.inUse().advertisedHost()).isEqualTo(next.host());
+  }
+
+  private AddressSelection init(NodeAddresses configured) {
+    return AddressSelection.of(configured)
+        .with(null, null, null)
+        .settleNew(() -> host, () -> {}, List.of());
+  }
+
+  @Test
+  void newNodeWithOnlyIpv6ChoosesItAndKeepsThatFamily() {
+    for (NodeAddresses configured : List.of(NONE, advertise("eth0"))) {
+      host = host("eth0=fd00::1");
+      AddressSelection chosen = init(configured);
+      host = host("eth0=10.0.0.1", "eth0=fd00::2");
+
+      assertThat(at(chosen)).isEqualTo("fd00::1");
+      assertThat(at(restart(chosen, configured))).isEqualTo("fd00::2");
+    }
+  }
+
+  @Test
+  void newNodePrefersAnIpv4AddressThatArrivesLate() {
+    host = host("eth0=fd00::1");
+
+    AddressSelection chosen =
+        AddressSelection.of(NONE)
+            .settleNew(() -> host, () -> host = host("eth0=fd00::1", "eth0=10.0.0.1"), List.of());
+
+    assertThat(at(chosen)).isEqualTo("10.0.0.1");
+  }
+
+  @Test
+  void existingNodeDoesNotMoveToIpv6() {
+    AddressSelection onIpv4 = init(NONE);
+    host = host();
+    AddressSelection onLoopback = init(NONE);
+    host = host("eth0=fd00::1");
+
+    assertThat(at(restart(onIpv4, NONE))).isEqualTo("10.0.0.1");
+    assertThat(at(restart(onLoopback, NONE))).isEqualTo("127.0.0.1");
+    assertThat(at(restart(AddressSelection.of(NONE), NONE))).isEqualTo("127.0.0.1");
+  }
+
+  @Test
+  void joiningNodeReplacesATemporarySourceByTheStableAddressOfItsPrefix() {
+    host =
+        new HostAddresses(
+            List.of(
+                new HostAddresses.Entry("fd01::1", "eth0", true),
+                new HostAddresses.Entry("fd00::abc", "eth0", false),
+                new HostAddresses.Entry("fd00::1", "eth0", true)),
+            Set.of("eth0"),
+            peer -> "fd00::abc");
+
+    assertThat(at(AddressSelection.of(NONE).settleNew(() -> host, () -> {}, List.of("fd00::9"))))
+        .isEqualTo("fd00::1");
+    assertThat(
+            HostAddresses.unstable(
+                List.of(
+                    "fd000000000000000000000000000abc 02 40 00 01   eth0",
+                    "fd000000000000000000000000000001 02 40 00 80   eth0")))
+        .containsExactly(Ip.parse("fd00::abc"));
+  }
+
+  @Test
+  void everySpellingOfAnIpv6AddressGivesTheSameAddress() {
+    for (String spelling :
+        List.of("FD00::1", "[fd00:0:0:0:0:0:0:1]", "[fd00::0001]:2377", "fd00::0.0.0.1")) {
+      assertThat(at(init(advertise(spelling)))).isEqualTo("fd00::1");
+    }
   }
 }

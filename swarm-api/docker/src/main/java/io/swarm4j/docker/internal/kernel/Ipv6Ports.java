@@ -4,8 +4,11 @@ import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
+import io.swarm4j.network.internal.Underlay;
 import io.swarm4j.network.lb.Algorithm;
 import io.swarm4j.network.lb.Applied;
 import io.swarm4j.network.lb.Backend;
@@ -37,17 +40,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the host-mode ports of this node's tasks on the IPv6 addresses of the host.
+ * Opens the host-mode ports of this node's tasks, and optionally the routing mesh, on the IPv6
+ * addresses of the host.
  *
  * <p>The kernel's data plane translates IPv4 only. Like Docker's {@code docker-proxy}, this class
- * relays each IPv6 connection to the same port on the node's IPv4 address, so the task does not see
+ * relays each IPv6 connection to the same port on a local IPv4 address, so the task does not see
  * the client's address. It listens on each address separately, because a wildcard socket would also
  * take the IPv4 port. It starts no thread until a task has such a port.
  *
  * <p>Thread-safe. The relay is configured on a loop that is in the host's network namespace.
  */
-final class Ipv6HostPorts implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Ipv6HostPorts.class);
+final class Ipv6Ports implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Ipv6Ports.class);
 
   /**
    * The interval at which the host's IPv6 addresses are read again, and ports that could not be
@@ -61,7 +65,7 @@ final class Ipv6HostPorts implements AutoCloseable {
   private final String name;
   private final Time time;
   private final Runnable enter;
-  private final Supplier<Ip> ipv4;
+  private final Supplier<Ip> local;
   private final Supplier<List<PublishedPort>> heldByOthers;
   private Set<Port> ports = Set.of();
   private @Nullable Loop loop;
@@ -71,43 +75,55 @@ final class Ipv6HostPorts implements AutoCloseable {
   private long revision;
   private boolean closed;
 
-  record Port(PortSpec.Protocol protocol, int number) {}
+  record Port(PortSpec.Protocol protocol, int number, PortSpec.PublishMode mode) {}
 
   /**
    * Creates a relay that does not listen on any port yet.
    *
    * @param enter moves the calling thread into the host's network namespace
-   * @param ipv4 supplies the host's IPv4 address, to which connections are relayed
+   * @param local supplies the host's address on the data path
    * @param heldByOthers supplies the ports on which other programs listen. These ports are not
    *     relayed, so that those programs are not exposed over IPv6
    */
-  Ipv6HostPorts(
+  Ipv6Ports(
       String name,
       Time time,
       Runnable enter,
-      Supplier<Ip> ipv4,
+      Supplier<Ip> local,
       Supplier<List<PublishedPort>> heldByOthers) {
     this.name = name;
     this.time = time;
     this.enter = enter;
-    this.ipv4 = ipv4;
+    this.local = local;
     this.heldByOthers = heldByOthers;
   }
 
   /**
-   * Returns the host-mode ports of a node's running tasks that need an IPv6 relay. Ports that are
-   * bound to specific addresses are excluded. So are the ports of tasks without an overlay network,
-   * because the container engine publishes those ports on IPv6 itself.
+   * Returns the ports that need an IPv6 relay on a node. Ports that are bound to specific addresses
+   * are excluded. So are the host-mode ports of tasks without an overlay network, because the
+   * container engine publishes those ports on IPv6 itself.
+   *
+   * @param mesh whether to include the ports of the routing mesh
    */
-  static Set<Port> portsOf(View view, NodeId node) {
-    return view.tasksOn(node).stream()
-        .filter(task -> task.state() == TaskState.RUNNING && !task.attachments().isEmpty())
-        .flatMap(task -> Stream.ofNullable(view.service(task.serviceId())))
-        .flatMap(service -> service.endpoint().ports().stream())
-        .filter(port -> port.publishMode() == PortSpec.PublishMode.HOST && port.bind().isEmpty())
-        .filter(port -> port.published() != 0 && port.protocol() != PortSpec.Protocol.SCTP)
-        .map(port -> new Port(port.protocol(), port.published()))
+  static Set<Port> portsOf(View view, NodeId node, boolean mesh) {
+    Stream<Service> here =
+        view.tasksOn(node).stream()
+            .filter(task -> task.state() == TaskState.RUNNING && !task.attachments().isEmpty())
+            .flatMap(task -> Stream.ofNullable(view.service(task.serviceId())));
+    Stream<Service> anywhere =
+        mesh ? view.services().stream().filter(service -> !service.isRemoved()) : Stream.empty();
+    return Stream.concat(
+            portsOf(here, PortSpec.PublishMode.HOST),
+            portsOf(anywhere, PortSpec.PublishMode.INGRESS))
         .collect(Collectors.toSet());
+  }
+
+  private static Stream<Port> portsOf(Stream<Service> services, PortSpec.PublishMode mode) {
+    return services
+        .flatMap(service -> service.endpoint().ports().stream())
+        .filter(port -> port.publishMode() == mode && port.bind().isEmpty())
+        .filter(port -> port.published() != 0 && port.protocol() != PortSpec.Protocol.SCTP)
+        .map(port -> new Port(port.protocol(), port.published(), mode));
   }
 
   /** Sets the ports to relay, and stops relaying all other ports. */
@@ -122,6 +138,11 @@ final class Ipv6HostPorts implements AutoCloseable {
     }
   }
 
+  /** Stops relaying all ports but the given ones, and opens none. */
+  synchronized void retain(Set<Port> wanted) {
+    follow(ports.stream().filter(wanted::contains).collect(Collectors.toSet()));
+  }
+
   private synchronized void apply() {
     if (closed || loop == null) {
       return;
@@ -133,6 +154,10 @@ final class Ipv6HostPorts implements AutoCloseable {
             : ports.stream()
                 .filter(port -> !isHeldByOther(port))
                 .map(port -> frontend(port, addresses))
+                // While a port passes from one service to another, it can be wanted in both modes.
+                .collect(Collectors.toMap(Frontend::id, each -> each, (first, second) -> first))
+                .values()
+                .stream()
                 .toList();
     if (relay == null && !frontends.isEmpty()) {
       // The balancer's thread inherits the host's network namespace from the current thread.
@@ -155,8 +180,8 @@ final class Ipv6HostPorts implements AutoCloseable {
         .forEach(
             failure ->
                 LOG.warn(
-                    "A port in host mode is not open at {}: {}",
-                    failure.address(),
+                    "A published port is not open at {}: {}",
+                    AddressTexts.of(failure.address()),
                     failure.cause().getMessage()));
     unbound = applied.bindFailures().stream().map(BindFailure::address).toList();
   }
@@ -168,6 +193,10 @@ final class Ipv6HostPorts implements AutoCloseable {
 
   private Frontend frontend(Port port, List<InetAddress> addresses) {
     String id = port.number() + "/" + port.protocol();
+    // A task with a port in host mode sees the node's IPv4 address as its client, if there is one.
+    Ip own = local.get();
+    Ip target =
+        port.mode() == PortSpec.PublishMode.HOST && own.isV4() ? own : Underlay.RELAY_TARGET;
     return new Frontend(
         id,
         addresses.stream().map(address -> new InetSocketAddress(address, port.number())).toList(),
@@ -175,8 +204,7 @@ final class Ipv6HostPorts implements AutoCloseable {
         Algorithm.ROUND_ROBIN,
         ProxyProtocol.NONE,
         List.of(
-            new Backend(
-                id, new InetSocketAddress(ipv4.get().toInetAddress(), port.number()), true)));
+            new Backend(id, new InetSocketAddress(target.toInetAddress(), port.number()), true)));
   }
 
   /**

@@ -1,0 +1,198 @@
+package io.swarm4j.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.NetworkSpec.IpPool;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.PortSpec.Protocol;
+import io.swarm4j.model.PortSpec.PublishMode;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Subnet;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.Macvlan;
+import io.swarm4j.testing.DockerHosts;
+import io.swarm4j.testing.DockerHosts.Host;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Tests two nodes whose data path uses IPv6. The tasks run on w1, and the host of m1 plays the
+ * client.
+ */
+@Tag("integration")
+@Timeout(300)
+class KernelIpv6AndLanTest {
+  @RegisterExtension static final DockerHosts HOSTS = DockerHosts.own(2);
+
+  private static final List<String> NODES = List.of("fd5a:97::1", "fd5a:97::2");
+  private static final String CURL = "curl -sSg --noproxy '*' -m 2 ";
+  private static final String PATIENT = CURL + "--retry 30 --retry-all-errors --retry-delay 1 ";
+
+  private static Swarm swarm;
+
+  @BeforeAll
+  static void start() {
+    Swarm.Builder builder =
+        Swarm.builder()
+            .managers(1)
+            .workers(1)
+            .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofSeconds(1)));
+    for (int i = 0; i < NODES.size(); i++) {
+      HOSTS
+          .host(i)
+          .shell(
+              "sysctl -qw net.ipv6.conf.eth0.disable_ipv6=0; ip addr add "
+                  + NODES.get(i)
+                  + "/64 dev eth0 nodad");
+      builder.runtime(i == 0 ? "m1" : "w1", HostRuntimes.on(HOSTS.host(i), NODES.get(i)));
+    }
+    HOSTS.host(0).shell("ip addr add 192.0.2.1/24 dev eth0");
+    swarm = builder.start();
+  }
+
+  @AfterAll
+  static void stop() {
+    if (swarm != null) {
+      swarm.close();
+      for (Host host : HOSTS.all()) {
+        assertThat(host.shell("nft list tables") + host.docker("network", "ls"))
+            .doesNotContain("swarm4j");
+      }
+    }
+  }
+
+  /** Runs a web server that listens only on IPv4, and returns its task. */
+  private static Task run(Swarm scope, String name, List<PortSpec> ports, String... networks) {
+    ServiceSpec spec = OnKernelPlane.placed(name, "w1", networks);
+    List<String> command =
+        List.of("sh", "-c", OnKernelPlane.NAME_PAGE.replace("-p 80", "-p 0.0.0.0:80"));
+    scope
+        .services()
+        .create(
+            spec.withTask(spec.task().withContainer(spec.task().container().withCommand(command)))
+                .withEndpoint(EndpointSpec.publish(ports.toArray(PortSpec[]::new))));
+
+    scope.services().awaitConverged(name, OnKernelPlane.LONG);
+    return scope.services().tasks(name).get(0);
+  }
+
+  private static String in(Task task, String line) {
+    return HOSTS.host(1).docker("exec", task.status().container().id(), "sh", "-c", line);
+  }
+
+  /** Runs a program of the host in the network namespace of a task. */
+  private static String from(Task task, String line) {
+    return HOSTS.host(1).shell("nsenter -n -t " + task.status().container().pid() + " " + line);
+  }
+
+  private static String client(String line) {
+    return HOSTS.host(0).shell(line);
+  }
+
+  @Test
+  void meshAndHostPortsAnswerOnIpv6ButBoundPortsDoNot() {
+    Task task =
+        run(
+            swarm,
+            "web",
+            List.of(
+                PortSpec.ingress(8080, 80),
+                PortSpec.host(8081, 80),
+                new PortSpec("", Protocol.TCP, 80, 8082, PublishMode.INGRESS, List.of("127.0.0.1")),
+                new PortSpec("", Protocol.UDP, 90, 53, PublishMode.INGRESS, List.of())));
+    String echo =
+        "$s = IO::Socket::INET->new(Proto => q(udp), LocalPort => 90); $s->send(q(pong)) while $s->recv($_, 9)";
+    String server =
+        from(
+            task,
+            "timeout 120 perl -MIO::Socket::INET -e '" + echo + "' > /dev/null 2>&1 & echo $!");
+    try {
+      for (String node : NODES) {
+        assertThat(client(PATIENT + "[" + node + "]:8080")).isEqualTo("web-1");
+        assertThat(
+                client(
+                    OnKernelPlane.AWAIT.formatted(
+                        "timeout 1 bash -c 'exec 3<> /dev/udp/"
+                            + node
+                            + "/53; echo >&3; head -c 4 <&3'")))
+            .isEqualTo("pong");
+        assertThatThrownBy(() -> client(CURL + "[" + node + "]:8082"))
+            .hasMessageContaining("onnect");
+      }
+    } finally {
+      client("kill " + server);
+    }
+    assertThat(client(PATIENT + "[" + NODES.get(1) + "]:8081")).isEqualTo("web-1");
+    assertThat(in(task, "cat /sys/class/net/eth0/mtu")).isEqualTo("1430");
+  }
+
+  @Test
+  void tenantReachesNeitherNodesNorOtherScopesOverIpv6() {
+    Swarm tenant = swarm.scopes().create("acme", ScopeQuota.NONE);
+    tenant.networks().create(NetworkSpec.overlay("dual").withIpv6(true));
+    swarm.networks().create(NetworkSpec.overlay("dual").withIpv6(true));
+    Task other =
+        run(swarm, "other", List.of(PortSpec.host(8091, 80), PortSpec.ingress(8092, 80)), "dual");
+    Task own = run(tenant, "own", List.of(), "dual");
+    in(other, "busybox httpd -p [::]:81 -h /www");
+
+    for (String target :
+        List.of(
+            NODES.get(1) + "]:8091",
+            NODES.get(0) + "]:8092",
+            other.attachments().get(1).address() + "]:81")) {
+      assertThat(from(other, PATIENT + "[" + target)).isEqualTo("other-1");
+      assertThatThrownBy(() -> from(own, CURL + "[" + target))
+          .as("no route, or a timeout")
+          .hasMessageFindingMatch("curl: \\((7|28)\\)");
+    }
+  }
+
+  @Test
+  void taskAnswersOnTheLanWithAnAddressFromTheSwarmOrFromItsEngine() {
+    NetworkSpec lan = NetworkSpec.overlay("lan").withDriver("macvlan");
+    swarm.networks().create(NetworkSpec.overlay("back").withIpv6(true));
+    swarm
+        .networks()
+        .create(
+            lan.withOptions(Map.of("parent", "eth0"))
+                .withPools(
+                    List.of(
+                        new IpPool(
+                            Subnet.parse("192.0.2.0/24"),
+                            Subnet.parse("192.0.2.64/28"),
+                            null,
+                            Map.of()))));
+    Task task = run(swarm, "first", List.of(PortSpec.ingress(8070, 80)), "lan", "back");
+
+    assertThat(client(PATIENT + "192.0.2.64")).isEqualTo("first-1");
+    assertThat(client(PATIENT + HOSTS.host(1).address() + ":8070")).isEqualTo("first-1");
+    assertThat(in(task, "curl -s -S -m 5 http://first/")).isEqualTo("first-1");
+    assertThat(in(task, "busybox ip route")).contains("default via 192.0.2.1 ");
+
+    swarm.services().remove("first");
+    swarm.networks().remove("lan");
+    HOSTS
+        .host(1)
+        .docker(
+            "network create --config-only --subnet 192.0.2.0/24 --gateway 192.0.2.1 --ip-range 192.0.2.32/28 -o parent=eth0 config"
+                .split(" ", -1));
+    swarm.networks().create(lan.withOptions(Map.of(Macvlan.CONFIG_FROM, "config")));
+    run(swarm, "second", List.of(), "lan");
+
+    assertThat(client(PATIENT + "192.0.2.32")).isEqualTo("second-1");
+  }
+}
