@@ -60,8 +60,13 @@ public final class Planes {
     planes.values().forEach(KernelPlane::close);
   }
 
+  /** Returns the address of a host, whose prefix is in the environment variable WIRE. */
+  private static Ip address(int host) {
+    return Ip.parse(System.getenv("WIRE") + host);
+  }
+
   private static KernelPlane plane(int host) {
-    return KernelPlane.builder(Ip.v4(192, 0, 2, host), new RealTime().newLoop("h" + host))
+    return KernelPlane.builder(address(host), new RealTime().newLoop("h" + host))
         .namespace(NetworkNamespace.named("h" + host))
         .build();
   }
@@ -69,7 +74,7 @@ public final class Planes {
   /** Returns a configuration whose revision is the number of its newest key. */
   private static KernelConfig config(int host, int newestKey, boolean hasPeer) {
     int other = 3 - host;
-    Ip peer = Ip.v4(192, 0, 2, other);
+    Ip peer = address(other);
     List<Overlay> overlays = new ArrayList<>();
     for (int network = 1; network <= 2; network++) {
       Ip task = Ip.v4(10, 0, network, other);
