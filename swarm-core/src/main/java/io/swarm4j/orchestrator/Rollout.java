@@ -55,6 +55,7 @@ final class Rollout {
   private final Control control;
   private final RestartSupervisor restarts;
   private final Outcome outcome;
+  private final RolloutAgenda agenda;
   private final ServiceId service;
   private ServiceSpec spec;
   private UpdatePolicy policy;
@@ -144,6 +145,7 @@ final class Rollout {
       Control control,
       RestartSupervisor restarts,
       Outcome outcome,
+      RolloutAgenda agenda,
       Service service,
       UpdatePolicy policy,
       UpdateOrder order,
@@ -152,6 +154,7 @@ final class Rollout {
     this.control = control;
     this.restarts = restarts;
     this.outcome = outcome;
+    this.agenda = agenda;
     this.service = service.id();
     this.spec = service.spec();
     this.policy = policy;
@@ -185,6 +188,7 @@ final class Rollout {
     spec = present.spec();
     policy = newPolicy;
     order = newOrder;
+    agenda.wake(service);
     if (otherDeadline) {
       scheduleProgressCheck();
     }
@@ -240,6 +244,7 @@ final class Rollout {
     }
     while (mayStartAnother()) {
       if (tx.isFull()) {
+        agenda.wake(service);
         control.again();
         return;
       }
@@ -344,7 +349,13 @@ final class Rollout {
         && byNewTask.values().stream().noneMatch(replacement -> replacement.slot.equals(slot))) {
       waiting.add(slot);
       total++;
+      agenda.wake(service);
     }
+  }
+
+  private void skip(SlotKey slot) {
+    unschedulable.add(slot);
+    agenda.awaitRoom(service);
   }
 
   private boolean areAllSlotsDone() {
@@ -421,7 +432,7 @@ final class Rollout {
               ? restarts.fillAfter(tx, present, slot, 0, old)
               : begin(tx, present, slot, serving);
       if (next == null) {
-        unschedulable.add(slot);
+        skip(slot);
         return;
       }
     }
@@ -574,7 +585,7 @@ final class Rollout {
       later = isInPlace(next) ? null : beginInPlace(tx, present, old);
     }
     if (later == null) {
-      unschedulable.add(replacement.slot);
+      skip(replacement.slot);
       free(tx);
     } else {
       byNewTask.put(later.id(), replacement);
@@ -671,6 +682,7 @@ final class Rollout {
     }
     if (!Takeovers.predecessors(tx, task).isEmpty()) {
       waiting.add(replacement.slot);
+      agenda.wake(service);
     }
     settle(tx, replacement);
   }

@@ -28,10 +28,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +67,7 @@ public final class Updater implements Reconciler {
   private static final String WAITS = ", waits: ";
 
   private final RestartSupervisor restarts;
-  private final Map<ServiceId, Rollout> rollouts = new LinkedHashMap<>();
+  final RolloutAgenda rollouts = new RolloutAgenda();
   private final Set<ServiceId> changedServices = new LinkedHashSet<>();
 
   /** The services whose roll-out cannot start, because no node could run a new task. */
@@ -150,13 +148,16 @@ public final class Updater implements Reconciler {
         evaluate(tx, service);
       }
     }
-    for (Rollout rollout : List.copyOf(rollouts.values())) {
+    if (absences) {
+      rollouts.wakeAll();
+    }
+    if (room || absences || arrivals) {
+      rollouts.retrySkipped(room || absences);
+    }
+    for (Rollout rollout : rollouts.takeDue()) {
       Service service = absences ? tx.service(rollout.service()) : null;
       if (service != null && !retireOld(tx, service)) {
         changedServices.add(service.id());
-      }
-      if (room || absences || (arrivals && rollout.seeksNeighbors())) {
-        rollout.recheck();
       }
       if (rollout.mayStartAnother() || absences) {
         rollout.step(tx);
@@ -223,9 +224,9 @@ public final class Updater implements Reconciler {
   }
 
   private void drop(ServiceId id) {
-    Rollout rollout = rollouts.remove(id);
+    Rollout rollout = rollouts.get(id);
     if (rollout != null) {
-      rollout.stop();
+      rollouts.remove(rollout);
     }
   }
 
@@ -270,8 +271,8 @@ public final class Updater implements Reconciler {
       return;
     }
     Rollout rollout =
-        new Rollout(control, restarts, outcome, service, policy, order, rollback, dirty);
-    rollouts.put(service.id(), rollout);
+        new Rollout(control, restarts, outcome, rollouts, service, policy, order, rollback, dirty);
+    rollouts.add(rollout);
     announce(
         tx, service, rollback, unfinished, noRoom.isEmpty() ? "" : "stop-first, because " + noRoom);
     rollout.start(tx);
@@ -546,7 +547,6 @@ public final class Updater implements Reconciler {
 
   @Override
   public void end() {
-    rollouts.values().forEach(Rollout::stop);
     rollouts.clear();
     changedServices.clear();
     blocked.clear();
@@ -556,7 +556,7 @@ public final class Updater implements Reconciler {
   private final class Outcome implements Rollout.Outcome {
     @Override
     public void completed(Transaction tx, Rollout rollout) {
-      rollouts.remove(rollout.service(), rollout);
+      rollouts.remove(rollout);
       Service service = tx.service(rollout.service());
       if (service != null && service.hold() == null) {
         complete(tx, service, rollout.isRollback());
@@ -628,7 +628,7 @@ public final class Updater implements Reconciler {
 
     @Override
     public void failed(Transaction tx, Rollout rollout, String cause) {
-      rollouts.remove(rollout.service(), rollout);
+      rollouts.remove(rollout);
       fail(tx, rollout.service(), rollout.policy(), rollout.isRollback(), cause);
     }
   }

@@ -19,6 +19,7 @@ final class TestManager {
   final Store store;
   final Dispatcher dispatcher;
   final ControlLoop control;
+  final Updater updater;
 
   /**
    * How often the reconcilers were started. More starts than leadership changes mean that a turn of
@@ -31,6 +32,7 @@ final class TestManager {
     store = new Store(loop, log);
     dispatcher = new Dispatcher(store, loop, gate);
     RestartSupervisor restarts = new RestartSupervisor();
+    updater = new Updater(restarts);
     control =
         new ControlLoop(
             store,
@@ -40,7 +42,7 @@ final class TestManager {
                 dispatcher,
                 restarts,
                 new JobScheduler(new HourlyCalendar()),
-                new Updater(restarts),
+                updater,
                 new ServiceOrchestrator(restarts),
                 new DependencyGate(),
                 new ConstraintEnforcer(restarts),

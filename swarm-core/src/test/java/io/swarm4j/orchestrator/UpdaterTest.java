@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -116,6 +117,30 @@ class UpdaterTest {
     gated.pass(Duration.ofSeconds(5));
     assertThat(containers(gated)).isEqualTo(3);
     assertThat(gated.running(web)).hasSize(3).allMatch(task -> task.specVersion() == 2);
+  }
+
+  @Test
+  void aChangeOfOneServiceVisitsOnlyItsRollout() {
+    UpdatePolicy slow = UpdatePolicy.builder().delay(Duration.ofHours(1)).build();
+    List<ServiceId> all =
+        IntStream.range(0, 30)
+            .mapToObj(
+                i ->
+                    swarm.create(
+                        ServiceSpec.of("s" + i, "nginx:1").withReplicas(3).withUpdate(slow)))
+            .toList();
+    swarm.pass(Duration.ofSeconds(1));
+    all.forEach(id -> image(id, "nginx:2"));
+    swarm.pass(Duration.ofSeconds(5));
+    RolloutAgenda rollouts = swarm.leader().updater.rollouts;
+    long before = rollouts.visits();
+
+    swarm.update(all.get(7), spec -> spec.withUpdate(slow.withParallelism(3)));
+    swarm.pass(Duration.ofSeconds(5));
+
+    assertThat(rollouts.visits() - before).isOne();
+    assertThat(swarm.running(all.get(7))).hasSize(3).allMatch(task -> task.specVersion() > 1);
+    assertThat(newTasks(all.get(8))).hasSize(1);
   }
 
   private static int containers(TestSwarm swarm) {
