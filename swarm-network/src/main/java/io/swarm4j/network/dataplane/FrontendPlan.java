@@ -47,9 +47,8 @@ import org.jspecify.annotations.Nullable;
  * on which the balancer listens for each service, and the tasks to which it forwards connections.
  *
  * <p>A plan holds the resulting frontends and the ports that cannot be opened on this machine.
- * {@link UserSpacePlane} builds and uses it on the data plane's loop, and it is not thread-safe.
- * Each relevant change builds a complete new plan, which reuses the frontends of unchanged
- * services.
+ * {@link UserSpacePlane} builds and uses it on the data plane's loop, and it is not thread-safe. A
+ * plan is either whole, or covers only the services that its {@link FrontendCache} selects.
  *
  * @since 0.2.0
  */
@@ -62,6 +61,8 @@ public final class FrontendPlan {
   private final MachineAddresses machine;
   private final @Nullable PortMap ports;
   private final List<Frontend> frontends = new ArrayList<>();
+  private FrontendCache.Selection selection =
+      new FrontendCache.Selection(true, List.of(), List.of());
 
   /**
    * The host-mode ports that cannot be opened because another node with the same address already
@@ -114,7 +115,7 @@ public final class FrontendPlan {
     return of(view, endpoints, machine, halted, down, new FrontendCache());
   }
 
-  /** Computes a plan that reuses the frontends in the cache, and adds new frontends to it. */
+  /** Computes a plan for the services that are outdated in the cache, and updates the cache. */
   static FrontendPlan of(
       View view,
       EndpointTable endpoints,
@@ -127,7 +128,16 @@ public final class FrontendPlan {
     return plan;
   }
 
-  /** Returns all frontends, ordered by service id. */
+  boolean isWhole() {
+    return selection.whole();
+  }
+
+  /** Returns the former frontends of the planned services, if this plan is not whole. */
+  List<Frontend> replaced() {
+    return selection.replaced();
+  }
+
+  /** Returns the frontends of the planned services, ordered by service id. */
   List<Frontend> frontends() {
     return frontends;
   }
@@ -145,46 +155,45 @@ public final class FrontendPlan {
     cache.useNodes(addresses, elsewhere, firstLocalNode());
     boolean apart = Set.copyOf(addresses.values()).size() == addresses.size();
     Set<String> ofOneNode = new HashSet<>();
-    for (ServiceFrontend place : endpoints.frontends()) {
+    if (ports != null) {
+      cache.clear(); // Mapped ports can change without a commit.
+    }
+    selection = cache.select(endpoints, down, machine.held());
+    for (ServiceFrontend place : selection.places()) {
+      int first = frontends.size();
+      int irregularBefore = irregularities();
       if (isSupported(place) && (place.address() != null || !down.contains(place.service()))) {
-        List<Frontend> cached = cache.get(place);
-        if (cached != null && holdsLocalBackends(place)) {
-          frontends.addAll(cached);
-          continue;
-        }
-        int first = frontends.size();
-        int foreignBefore = foreignBackends;
         addFrontends(place, addresses, apart, ofOneNode);
-        if (foreignBackends == foreignBefore && isCacheable(place)) {
-          cache.put(place, frontends.subList(first, frontends.size()));
-        }
+      }
+      cache.put(place, frontends.subList(first, frontends.size()));
+      // The addresses of network interfaces can change without a commit, and each plan must find
+      // all ports that it has to report as closed.
+      if (irregularities() > irregularBefore
+          || !place.bind().isEmpty()
+          || place.protocol() == PortSpec.Protocol.SCTP) {
+        cache.invalidate(place.service());
       }
     }
   }
 
-  /**
-   * Checks whether the frontends of a port may be reused. Mapped ports and the addresses of network
-   * interfaces can change without a commit. Each plan must also find the conflicts between
-   * host-mode ports, and the unreachable UDP ports, in order to report them.
-   */
-  private boolean isCacheable(ServiceFrontend place) {
-    return ports == null
-        && place.bind().isEmpty()
-        && place.kind() != ServiceFrontend.Kind.HOST
-        && (unreachableUdpPorts.isEmpty() || !unreachableUdpPorts.contains(place));
+  private int irregularities() {
+    return foreignBackends + unreachableUdpPorts.size() + conflictingHostPorts.size();
   }
 
-  /**
-   * Checks whether this machine still holds the addresses of a port's local tasks, which can change
-   * without a commit.
-   */
-  private boolean holdsLocalBackends(ServiceFrontend place) {
-    for (ServiceFrontend.Backend backend : place.backends()) {
-      if (!isElsewhere(backend.node()) && !machine.held().test(backend.address())) {
-        return false;
-      }
+  /** Makes the next plan cover the services whose addresses could not be bound. */
+  void retryLater(List<BindFailure> failures, FrontendCache cache) {
+    if (failures.isEmpty()) {
+      return;
     }
-    return true;
+    Set<String> failed = new HashSet<>();
+    failures.forEach(failure -> failed.add(placeOf(failure)));
+    selection.places().stream()
+        .filter(place -> failed.contains(place.id()))
+        .forEach(place -> cache.invalidate(place.service()));
+  }
+
+  private static String placeOf(BindFailure failure) {
+    return failure.frontend().replaceAll("@.*", "");
   }
 
   private void addFrontends(
@@ -448,7 +457,7 @@ public final class FrontendPlan {
     List<ClosedPort> problems = new ArrayList<>();
     boolean allOpen =
         failures.isEmpty() && unreachableUdpPorts.isEmpty() && conflictingHostPorts.isEmpty();
-    for (ServiceFrontend place : endpoints.frontends()) {
+    for (ServiceFrontend place : selection.places()) {
       if (allOpen && place.protocol() != PortSpec.Protocol.SCTP && place.bind().isEmpty()) {
         continue;
       }
@@ -477,7 +486,7 @@ public final class FrontendPlan {
       String host = failure.address().getAddress().getHostAddress();
       problems.add(
           closed(
-              services.get(failure.frontend().replaceAll("@.*", "")),
+              services.get(placeOf(failure)),
               nodes.getOrDefault(host, ""),
               failure.address(),
               String.valueOf(failure.cause().getMessage())));

@@ -12,10 +12,12 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.internal.BackendRelays;
+import io.swarm4j.network.lb.Applied;
 import io.swarm4j.network.lb.Balancer;
 import io.swarm4j.network.lb.BalancerConfig;
 import io.swarm4j.network.lb.Frontend;
 import io.swarm4j.network.lb.Serving;
+import io.swarm4j.network.lb.internal.PartialUpdates;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -232,8 +234,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private void follow(Commit commit) {
     view = commit.after();
     names.follow(commit);
-    cache.invalidate(commit.changes(), endpoints);
-    dirty |= !endpoints.apply(commit.changes(), view).isEmpty();
+    dirty |= cache.follow(commit.changes(), view, endpoints);
     for (Change change : commit.changes()) {
       dirty |= change.latest() instanceof Node && changesNodeAddress(change);
       if (change.latest() instanceof Task task) {
@@ -262,6 +263,9 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       return;
     }
     dirty = false;
+    if (balancer != null && PartialUpdates.of(balancer).hasLostListener()) {
+      cache.clear();
+    }
     FrontendPlan plan = FrontendPlan.of(view, endpoints, machine, halted, down, cache);
     if (plan.frontends().isEmpty() && balancer == null) {
       inForce(view.revision(), plan.problems(List.of()));
@@ -272,19 +276,22 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       try {
         balancer = Balancer.builder(name).relays(relays).build();
       } catch (RuntimeException | LinkageError failure) {
-        inForce(revision, plan.allClosed("the balancer cannot start: " + failure));
+        failed(revision, "the balancer cannot start: " + failure);
         return;
       }
     }
     applying = true;
-    balancer
-        .apply(new BalancerConfig(revision, plan.frontends()))
+    submit(balancer, revision, plan)
         .whenComplete(
             (result, failure) ->
                 loop.execute(
                     () -> {
                       applying = false;
                       if (failure == null) {
+                        if (result.revision() != revision) {
+                          cache.clear(); // The balancer has ignored the plan.
+                        }
+                        plan.retryLater(result.bindFailures(), cache);
                         plan.opened(result.listening());
                         inForce(revision, plan.problems(result.bindFailures()));
                       } else if (!closed) {
@@ -292,10 +299,27 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
                             "the balancer could not apply the configuration of revision {}",
                             revision,
                             failure);
-                        inForce(revision, plan.allClosed("the balancer failed: " + failure));
+                        failed(revision, "the balancer failed: " + failure);
                       }
                       apply();
                     }));
+  }
+
+  private static CompletionStage<Applied> submit(
+      Balancer target, long revision, FrontendPlan plan) {
+    return CompletableFuture.completedFuture(plan.frontends())
+        .thenApply(frontends -> new BalancerConfig(revision, frontends))
+        .thenCompose(
+            config ->
+                plan.isWhole()
+                    ? target.apply(config)
+                    : PartialUpdates.of(target).replace(plan.replaced(), config));
+  }
+
+  /** Reports all published ports as closed, and makes the next plan whole. */
+  private void failed(long revision, String cause) {
+    cache.clear();
+    inForce(revision, FrontendPlan.of(view, endpoints, machine, halted, down).allClosed(cause));
   }
 
   private void retry() {

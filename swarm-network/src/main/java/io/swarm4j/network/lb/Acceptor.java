@@ -87,6 +87,7 @@ final class Acceptor implements Watcher {
 
   @Override
   public void loopEnds() {
+    loop.hasLostListener = true;
     Sockets.closeQuietly(listener.socket());
   }
 }

@@ -5,6 +5,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.internal.BackendConnections;
 import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.network.internal.LoopThreads;
+import io.swarm4j.network.lb.internal.PartialUpdates;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Balancer implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  static {
+    PartialUpdates.install(balancer -> balancer.new Partial());
+  }
 
   private final Counters counters = new Counters();
   private final LoopThreads threads;
@@ -80,6 +86,22 @@ public final class Balancer implements AutoCloseable {
    *     is closed
    */
   public CompletionStage<Applied> apply(BalancerConfig config) {
+    return request(result -> reconciler.submit(config, result));
+  }
+
+  private final class Partial extends PartialUpdates {
+    @Override
+    public boolean hasLostListener() {
+      return loops.stream().anyMatch(loop -> loop.hasLostListener);
+    }
+
+    @Override
+    public CompletionStage<Applied> replace(List<Frontend> gone, BalancerConfig added) {
+      return request(result -> reconciler.replace(gone, added, result));
+    }
+  }
+
+  private CompletionStage<Applied> request(Consumer<CompletableFuture<Applied>> submit) {
     CompletableFuture<Applied> result = new CompletableFuture<>();
     try {
       control.execute(
@@ -87,7 +109,7 @@ public final class Balancer implements AutoCloseable {
             if (closed) {
               result.completeExceptionally(closedException());
             } else {
-              reconciler.submit(config, result);
+              submit.accept(result);
             }
           });
     } catch (RejectedExecutionException e) {

@@ -2,6 +2,7 @@ package io.swarm4j.network.lb;
 
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.internal.BackendConnections;
+import io.swarm4j.network.lb.internal.PartialUpdates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -10,6 +11,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A frontend that is the same instance as in the previous configuration keeps its route and its
  * sockets. After a failure, or if a socket was closed unexpectedly, all frontends are applied
  * again.
+ *
+ * <p>A <em>partial</em> request replaces only some frontends, and does no work for the others.
  *
  * <p>This class runs on the balancer's first event loop, the control loop. The maps returned by
  * {@link #frontends} and {@link #backends} may be read from any thread.
@@ -50,11 +55,13 @@ final class BalancerReconciler {
   private @Nullable Request running;
   private @Nullable Applied inForce;
 
-  /** The latest configuration if it took effect completely, and otherwise null. */
-  private @Nullable BalancerConfig complete;
+  /** Whether the latest request was a whole configuration that took effect completely. */
+  private boolean complete;
+
+  private final ConfiguredFrontends configured = new ConfiguredFrontends();
 
   /** The ids of the known backends that the configuration may no longer contain. */
-  private final Set<String> possiblyUnused = new HashSet<>();
+  private final Set<String> possiblyUnused = new LinkedHashSet<>();
 
   BalancerReconciler(List<ProxyLoop> loops) {
     this.loops = loops;
@@ -74,6 +81,23 @@ final class BalancerReconciler {
     if (running == null) {
       enforceNewest();
     }
+  }
+
+  /** Applies a partial request, as described at {@link PartialUpdates#replace}. */
+  void replace(List<Frontend> gone, BalancerConfig added, CompletableFuture<Applied> result) {
+    if (running != null) {
+      result.completeExceptionally(
+          new IllegalStateException("the previous configuration is not in effect yet"));
+      return;
+    }
+    if (inForce != null && added.revision() < inForce.revision()) {
+      result.complete(inForce);
+      return;
+    }
+    run(
+        new Request(added, List.of(result)),
+        true,
+        () -> record(new FrontendDifference(gone, added.frontends())));
   }
 
   /** Fails all requests whose configurations have not been applied yet. */
@@ -105,15 +129,27 @@ final class BalancerReconciler {
       request.complete(inForce);
       return;
     }
+    run(request, false, () -> changesOf(request.config));
+  }
+
+  private void run(Request request, boolean partial, Supplier<Changes> changes) {
     running = request;
+    long revision = request.config.revision();
     CompletableFuture<?> unused =
-        enforce(newest)
-            .whenCompleteAsync((applied, failure) -> finish(request, applied, failure), control);
+        enforce(changes)
+            .thenApplyAsync(
+                failures -> new Applied(revision, partial ? List.of() : listening(), failures),
+                control)
+            .whenCompleteAsync(
+                (applied, failure) -> {
+                  complete = !partial && applied != null && applied.bindFailures().isEmpty();
+                  finish(request, applied, failure);
+                },
+                control);
   }
 
   private void finish(Request request, @Nullable Applied applied, @Nullable Throwable failure) {
     running = null;
-    complete = applied != null && applied.bindFailures().isEmpty() ? request.config : null;
     if (applied != null) {
       inForce = applied;
       request.complete(applied);
@@ -131,10 +167,10 @@ final class BalancerReconciler {
    * opened, because their addresses may overlap. Third, a barrier across all event loops ensures
    * that no loop is still connecting to a removed backend.
    */
-  private CompletableFuture<Applied> enforce(BalancerConfig config) {
+  private CompletableFuture<List<BindFailure>> enforce(Supplier<Changes> work) {
     List<BindFailure> failures = new ArrayList<>();
-    return CompletableFuture.completedFuture(config)
-        .thenApply(this::changesOf)
+    return CompletableFuture.completedFuture(work)
+        .thenApply(Supplier::get)
         .thenCompose(
             changes -> {
               Map<Bind, FrontendState> wanted = route(changes);
@@ -143,8 +179,8 @@ final class BalancerReconciler {
                   .thenComposeAsync(opened -> barrier(), control)
                   .thenApplyAsync(
                       passed -> {
-                        forgetIdleBackends(config);
-                        return describe(config.revision(), failures);
+                        forgetIdleBackends();
+                        return failures;
                       },
                       control);
             });
@@ -152,14 +188,21 @@ final class BalancerReconciler {
 
   /** Returns the work that leads from the running state to the configuration. */
   private Changes changesOf(BalancerConfig config) {
-    if (complete == null || !allListenersAreOpen()) {
+    loops.forEach(loop -> loop.hasLostListener = false);
+    Changes changes = record(FrontendDifference.of(configured.all(), config.frontends()));
+    if (!complete || !allListenersAreOpen()) {
       return new Changes(
           config.frontends(),
           List.copyOf(frontends.keySet()),
           List.copyOf(listeners.keySet()),
           List.copyOf(backends.keySet()));
     }
-    FrontendDifference difference = FrontendDifference.of(complete.frontends(), config.frontends());
+    return changes;
+  }
+
+  /** Adds a difference to the configuration, and returns the work that applies it. */
+  private Changes record(FrontendDifference difference) {
+    configured.apply(difference);
     List<String> ids = new ArrayList<>();
     List<Bind> binds = new ArrayList<>();
     List<String> backendIds = new ArrayList<>();
@@ -268,15 +311,8 @@ final class BalancerReconciler {
    * this method only after all event loops have passed the barrier that follows a configuration
    * change. Until then, a loop may still count a new connection to a removed backend.
    */
-  private void forgetIdleBackends(BalancerConfig config) {
-    if (possiblyUnused.isEmpty()) {
-      return;
-    }
-    for (Frontend frontend : config.frontends()) {
-      for (Backend backend : frontend.backends()) {
-        possiblyUnused.remove(backend.id());
-      }
-    }
+  private void forgetIdleBackends() {
+    possiblyUnused.removeIf(configured::hasBackend);
     for (String id : List.copyOf(possiblyUnused)) {
       BackendState state = Objects.requireNonNull(backends.get(id));
       if (state.active() == 0) {
@@ -324,9 +360,8 @@ final class BalancerReconciler {
         .toList();
   }
 
-  private Applied describe(long revision, List<BindFailure> failures) {
-    return new Applied(
-        revision, listeners.values().stream().map(BoundSocket::describe).toList(), failures);
+  private List<Listening> listening() {
+    return listeners.values().stream().map(BoundSocket::describe).toList();
   }
 
   private static CompletableFuture<Void> all(Collection<CompletableFuture<Void>> futures) {
@@ -338,7 +373,7 @@ final class BalancerReconciler {
    * that use it must not share a socket. For port 0, {@code owner} is therefore the frontend's id.
    * For other ports it is empty.
    */
-  private record Bind(Protocol protocol, InetSocketAddress address, String owner) {
+  record Bind(Protocol protocol, InetSocketAddress address, String owner) {
     static Bind of(Frontend frontend, InetSocketAddress address) {
       return new Bind(frontend.protocol(), address, address.getPort() == 0 ? frontend.id() : "");
     }
@@ -353,7 +388,8 @@ final class BalancerReconciler {
 
     @Override
     public int hashCode() {
-      return Objects.hash(protocol, address, owner);
+      // The hash code of a socket address collides for consecutive ports on consecutive addresses.
+      return Objects.hash(protocol, address, owner) + 1_000_002 * address.getPort();
     }
   }
 

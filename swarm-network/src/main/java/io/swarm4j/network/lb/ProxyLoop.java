@@ -50,6 +50,9 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   private long kept;
   private boolean ending;
 
+  /** Whether this loop has closed a listening socket that the configuration may still contain. */
+  volatile boolean hasLostListener;
+
   ProxyLoop(
       ThreadFactory threads, Transport transport, Counters counters, Duration connectTimeout) {
     super(null, threads, transport.handlers());

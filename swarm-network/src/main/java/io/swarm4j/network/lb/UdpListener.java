@@ -243,6 +243,7 @@ final class UdpListener implements BoundSocket, Watcher {
 
   @Override
   public void loopEnds() {
+    loop.hasLostListener = true;
     Sockets.closeQuietly(socket);
   }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,7 +112,7 @@ public final class PortAllocator {
       }
     }
     List<PortSpec> former = new ArrayList<>(held.getOrDefault(service, List.of()));
-    Set<PortKey> taken = new HashSet<>(spoken);
+    Set<PortKey> taken = new HashSet<>();
     wanted.forEach(port -> taken.add(PortKey.of(port)));
     List<PortSpec> granted = new ArrayList<>(wanted.size());
     for (PortSpec port : wanted) {
@@ -121,7 +122,9 @@ public final class PortAllocator {
       }
       int number = keep(former, port, wanted);
       if (number == 0) {
-        number = space(port).nextDynamic(port.protocol(), taken);
+        number =
+            space(port)
+                .nextDynamic(port.protocol(), key -> taken.contains(key) || spoken.contains(key));
       }
       if (number == 0) {
         return new Assignment.UsedUp(port);
@@ -316,7 +319,7 @@ public final class PortAllocator {
     }
 
     /** Returns the next free port of the dynamic range, or 0 if there is none. */
-    int nextDynamic(Protocol protocol, Set<PortKey> taken) {
+    int nextDynamic(Protocol protocol, Predicate<PortKey> taken) {
       int found = firstFree(cursor, protocol, taken);
       if (found > DYNAMIC_LAST) {
         found = firstFree(DYNAMIC_FIRST, protocol, taken);
@@ -328,9 +331,9 @@ public final class PortAllocator {
       return found;
     }
 
-    private int firstFree(int from, Protocol protocol, Set<PortKey> taken) {
+    private int firstFree(int from, Protocol protocol, Predicate<PortKey> taken) {
       int port = busy.nextClearBit(from);
-      while (port <= DYNAMIC_LAST && taken.contains(new PortKey(protocol, port))) {
+      while (port <= DYNAMIC_LAST && taken.test(new PortKey(protocol, port))) {
         port = busy.nextClearBit(port + 1);
       }
       return port;

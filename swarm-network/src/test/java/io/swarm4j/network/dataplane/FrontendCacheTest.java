@@ -13,13 +13,13 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.network.endpoint.EndpointTable;
+import io.swarm4j.network.lb.BindFailure;
 import io.swarm4j.network.lb.Frontend;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.View;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -43,6 +43,7 @@ class FrontendCacheTest {
           address -> !foreign.contains(address),
           null,
           new Neighbours(List.of(Ip.parse("192.0.2.1")), node -> elsewhere.contains(node.id())));
+  private final List<Frontend> configured = new ArrayList<>();
   private View planned = swarm.view();
 
   @Test
@@ -52,15 +53,56 @@ class FrontendCacheTest {
     for (int i = 0; i < 50; i++) {
       startTask(swarm.service(ServiceSpec.of("s" + i, "app").withPort(5000 + i, 80)), 1, node);
     }
-    Set<Frontend> before = Collections.newSetFromMap(new IdentityHashMap<>());
-    before.addAll(nextPlan().frontends());
+    List<Frontend> before = nextPlan().frontends();
 
     startTask(swarm.view().serviceNamed("s7"), 2, node);
 
-    assertThat(nextPlan().frontends())
-        .filteredOn(frontend -> !before.contains(frontend))
+    swarm.overlay("unrelated");
+    FrontendPlan plan = nextPlan();
+    assertThat(plan.replaced()).hasSize(before.size() / 50);
+    assertThat(plan.frontends())
         .hasSize(before.size() / 50)
         .allMatch(frontend -> frontend.backends().size() == 2);
+  }
+
+  @Test
+  void theNextPlanRetriesOnlyThePortThatCouldNotBeBound() {
+    swarm.ingress();
+    swarm.node("one", "127.0.1.1");
+    swarm.service(ServiceSpec.of("a", "app").withPort(5000, 80));
+    swarm.service(ServiceSpec.of("b", "app").withPort(5001, 80));
+    FrontendPlan plan = nextPlan();
+    Frontend taken = plan.frontends().get(0);
+
+    plan.retryLater(
+        List.of(new BindFailure(taken.id(), taken.binds().get(0), new IOException("in use"))),
+        cache);
+
+    assertThat(nextPlan().frontends()).contains(taken).hasSize(configured.size() / 2);
+    assertThat(nextPlan().frontends()).isEmpty();
+  }
+
+  @Test
+  void aPlanFindsTheConflictWithTheHostPortOfAnUnchangedService() {
+    swarm.overlay("backend");
+    List<NodeId> nodes =
+        List.of(
+            swarm.node("one", "127.0.1.1").id(),
+            swarm.node("two", "127.0.1.2").id(),
+            swarm.node("three", "127.0.1.2").id());
+    elsewhere.addAll(nodes);
+    EndpointSpec port =
+        EndpointSpec.publish(
+            new PortSpec(
+                "", PortSpec.Protocol.TCP, 80, 5000, PortSpec.PublishMode.HOST, List.of()));
+    startTask(
+        swarm.service(AllocatorFixture.spec("a", "backend").withEndpoint(port)), 1, nodes.get(1));
+    assertThat(nextPlan().problems(List.of())).isEmpty();
+
+    startTask(
+        swarm.service(AllocatorFixture.spec("b", "backend").withEndpoint(port)), 1, nodes.get(2));
+
+    assertThat(nextPlan().problems(List.of())).hasSize(1);
   }
 
   @ParameterizedTest
@@ -85,13 +127,16 @@ class FrontendCacheTest {
 
       FrontendPlan rebuilt =
           FrontendPlan.of(planned, EndpointTable.of(planned), machine, halted, down);
-      assertThat(plan.frontends()).as("step %d", step).isEqualTo(rebuilt.frontends());
+      assertThat(configured)
+          .as("step %d", step)
+          .containsExactlyInAnyOrderElementsOf(rebuilt.frontends());
       assertThat(plan.problems(List.of())).isEqualTo(rebuilt.problems(List.of()));
     }
     for (Service service : swarm.view().services()) {
       swarm.run(tx -> tx.put(tx.service(service.id()).withRemoved(tx.now())));
     }
     assertThat(nextPlan().frontends()).isEmpty();
+    assertThat(configured).isEmpty();
     assertThat(cache.size()).isZero();
   }
 
@@ -155,9 +200,14 @@ class FrontendCacheTest {
       }
     }
     planned = view;
-    cache.invalidate(changes, endpoints);
-    endpoints.apply(changes, view);
-    return FrontendPlan.of(view, endpoints, machine, halted, down, cache);
+    cache.follow(changes, view, endpoints);
+    FrontendPlan plan = FrontendPlan.of(view, endpoints, machine, halted, down, cache);
+    if (plan.isWhole()) {
+      configured.clear();
+    }
+    plan.replaced().forEach(gone -> assertThat(configured.remove(gone)).isTrue());
+    configured.addAll(plan.frontends());
+    return plan;
   }
 
   private static <T> T pick(Random random, List<T> values) {

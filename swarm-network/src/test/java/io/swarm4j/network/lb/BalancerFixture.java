@@ -63,6 +63,10 @@ final class BalancerFixture implements AutoCloseable {
     return new Backend(id, (InetSocketAddress) bound.getLocalSocketAddress(), true);
   }
 
+  long nextRevision() {
+    return ++revision;
+  }
+
   Applied apply(Frontend... frontends) throws Exception {
     return applied(balancer, ++revision, frontends);
   }

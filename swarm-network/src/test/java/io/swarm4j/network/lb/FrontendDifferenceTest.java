@@ -2,7 +2,10 @@ package io.swarm4j.network.lb;
 
 import static io.swarm4j.network.lb.BalancerFixture.ANY_PORT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.network.lb.internal.PartialUpdates;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +38,8 @@ class FrontendDifferenceTest {
     Random random = new Random(1);
     Map<String, Frontend> wanted = new TreeMap<>();
     try (BalancerFixture fixture = new BalancerFixture()) {
-      for (int step = 0; step < 200; step++) {
+      for (int step = 0; step < 400; step++) {
+        List<Frontend> before = List.copyOf(wanted.values());
         for (int changes = random.nextInt(4); changes > 0; changes--) {
           String id = "f" + random.nextInt(8);
           if (random.nextInt(3) == 0) {
@@ -60,6 +64,13 @@ class FrontendDifferenceTest {
           }
         }
 
+        if (random.nextBoolean()) {
+          FrontendDifference difference =
+              FrontendDifference.of(before, List.copyOf(wanted.values()));
+          replace(fixture, difference.gone(), difference.added());
+          assertServes(fixture.balancer(), wanted);
+          continue;
+        }
         Applied applied = fixture.apply(wanted.values().toArray(Frontend[]::new));
 
         assertThat(applied.listening())
@@ -68,6 +79,33 @@ class FrontendDifferenceTest {
         assertServes(fixture.balancer(), wanted);
       }
     }
+  }
+
+  @Test
+  void aPartialUpdateThatConflictsWithAnotherFrontendChangesNothing() throws Exception {
+    try (BalancerFixture fixture = new BalancerFixture()) {
+      InetSocketAddress address = fixture.dead("taken").address();
+      Frontend web = Frontend.tcp("web", ANY_PORT, List.of(backend(1)));
+      fixture.apply(web, Frontend.tcp("owner", address, List.of()));
+
+      assertThatThrownBy(
+              () ->
+                  replace(
+                      fixture, List.of(web), List.of(Frontend.tcp("rival", address, List.of()))))
+          .hasCauseInstanceOf(InvalidSpecException.class)
+          .hasMessageContaining("frontend 'owner'");
+      assertThatThrownBy(() -> replace(fixture, List.of(), List.of(web)))
+          .hasCauseInstanceOf(InvalidSpecException.class);
+      assertThat(fixture.balancer().stats().frontends()).containsOnlyKeys("web", "owner");
+    }
+  }
+
+  private static void replace(BalancerFixture fixture, List<Frontend> gone, List<Frontend> added)
+      throws Exception {
+    PartialUpdates.of(fixture.balancer())
+        .replace(gone, new BalancerConfig(fixture.nextRevision(), added))
+        .toCompletableFuture()
+        .get(20, TimeUnit.SECONDS);
   }
 
   private static void assertServes(Balancer balancer, Map<String, Frontend> wanted)
