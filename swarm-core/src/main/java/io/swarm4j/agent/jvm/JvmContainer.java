@@ -188,6 +188,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
             threads,
             leaseHeld,
             work,
+            context.service().isFenced() ? work : runtime.teardowns(),
             this::lingers,
             this::hasEnded);
     live = started;

@@ -54,6 +54,7 @@ public final class JvmRuntime implements Runtime {
   private final String threadPrefix;
   private final Loop loop;
   private final BlockingWork work;
+  private final TeardownQueue teardowns;
   private final OpenContainers<JvmContainer> containers =
       new OpenContainers<>("the in-JVM runtime");
 
@@ -68,6 +69,7 @@ public final class JvmRuntime implements Runtime {
     this.threadPrefix = builder.threadPrefix;
     this.loop = time.newLoop(threadPrefix + "-runtime");
     this.work = new BlockingWork(time, threadPrefix + "-work", loop);
+    this.teardowns = new TeardownQueue(work, loop);
   }
 
   /**
@@ -151,6 +153,10 @@ public final class JvmRuntime implements Runtime {
   @Override
   public List<Fault> unanswerable(ContainerSpec spec) {
     return images.unanswerable(spec, callbacks.keySet());
+  }
+
+  TeardownQueue teardowns() {
+    return teardowns;
   }
 
   JvmImages images() {

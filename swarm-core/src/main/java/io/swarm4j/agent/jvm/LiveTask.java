@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,7 @@ final class LiveTask implements JvmTask, StopState {
   private final List<String> args;
   private final BooleanSupplier leaseHeld;
   private final Executor work;
+  private final Executor orderly;
   private final Consumer<String> lingering;
   private final Consumer<Exit> ended;
   private final TaskStdio stdio;
@@ -97,7 +99,7 @@ final class LiveTask implements JvmTask, StopState {
   private boolean stopping;
   private boolean awaitsStop;
   private boolean finished;
-  private volatile boolean tearingDown;
+  private final AtomicBoolean tearingDown = new AtomicBoolean();
 
   /**
    * Creates a task that has not been started yet.
@@ -106,6 +108,7 @@ final class LiveTask implements JvmTask, StopState {
    * @param leaseHeld reports whether the node's lease to run the task is still valid. It is polled,
    *     because the request to stop the task may arrive late after the lease has expired
    * @param work the executor that runs the blocking steps of stopping the task
+   * @param orderly runs the teardown unless the task is killed, and may delay it
    * @param lingering receives a description of the threads that keep the task from ending
    * @param ended receives the task's outcome, exactly once
    */
@@ -118,6 +121,7 @@ final class LiveTask implements JvmTask, StopState {
       TaskThreads threads,
       BooleanSupplier leaseHeld,
       Executor work,
+      Executor orderly,
       Consumer<String> lingering,
       Consumer<Exit> ended) {
     this.context = context;
@@ -131,6 +135,7 @@ final class LiveTask implements JvmTask, StopState {
     this.stdio = new TaskStdio(log);
     this.leaseHeld = leaseHeld;
     this.work = work;
+    this.orderly = orderly;
     this.lingering = lingering;
     this.ended = ended;
   }
@@ -191,11 +196,13 @@ final class LiveTask implements JvmTask, StopState {
         threads.releaseUnspawned();
       }
     }
-    work.execute(() -> tearDown(exit));
+    (teardown.isKilled() ? work : orderly).execute(() -> tearDown(exit));
   }
 
   private void tearDown(Exit exit) {
-    tearingDown = true;
+    if (tearingDown.getAndSet(true)) {
+      return;
+    }
     try {
       stdio.closeInput();
       teardown.run(this::lingers);
@@ -276,14 +283,19 @@ final class LiveTask implements JvmTask, StopState {
   /** Kills the task without an orderly stop, as far as that is possible for Java threads. */
   void kill() {
     synchronized (lock) {
+      Exit queued = teardown.isKilled() || tearingDown.get() ? null : outcome;
       teardown.kill();
       setOutcome(new Exit(KILLED, false, ""));
+      if (queued != null) {
+        work.execute(
+            () -> tearDown(queued)); // A kill does not wait for the teardowns of other tasks.
+      }
     }
   }
 
   /** Interrupts the threads of a killed task whose teardown has not got a thread of its own. */
   void interruptUnlessTearingDown() {
-    if (!tearingDown) {
+    if (!tearingDown.get()) {
       teardown.interruptSpawned(new HashSet<>());
     }
   }

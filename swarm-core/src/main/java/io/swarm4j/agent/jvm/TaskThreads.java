@@ -265,6 +265,17 @@ final class TaskThreads {
    * {@link #spawn}.
    */
   synchronized long cpuNanos() {
+    measureUnspawned();
+    return nanosOfEnded
+        + measured.values().stream().mapToLong(Long::longValue).sum()
+        + spawned.stream().mapToLong(TaskThreads::cpuNanos).sum();
+  }
+
+  /**
+   * Records the CPU time of the threads that, unlike spawned threads, do not record it when they
+   * end.
+   */
+  synchronized void measureUnspawned() {
     Map<Long, Long> before = new HashMap<>(measured);
     measured.clear();
     for (Thread thread : unspawnedThreads()) {
@@ -272,9 +283,6 @@ final class TaskThreads {
       measured.put(thread.getId(), Math.max(earlier == null ? 0 : earlier, cpuNanos(thread)));
     }
     nanosOfEnded += before.values().stream().mapToLong(Long::longValue).sum();
-    return nanosOfEnded
-        + measured.values().stream().mapToLong(Long::longValue).sum()
-        + spawned.stream().mapToLong(TaskThreads::cpuNanos).sum();
   }
 
   private static long cpuNanos(Thread thread) {

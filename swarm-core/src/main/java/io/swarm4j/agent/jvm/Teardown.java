@@ -157,7 +157,7 @@ final class Teardown {
     MonotonicTime begin = MonotonicTime.now(time);
     // Samples the CPU time of the task's threads now, because the JVM discards it when a thread
     // ends.
-    threads.cpuNanos();
+    threads.measureUnspawned();
     Set<Thread> interrupted = new HashSet<>();
     Runnable first = postponed;
     if (first != null) {
