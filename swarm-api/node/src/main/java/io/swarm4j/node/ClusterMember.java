@@ -49,6 +49,7 @@ import io.swarm4j.node.internal.rpc.NodeServer;
 import io.swarm4j.raft.RaftLog;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.store.file.StorageException;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
@@ -118,7 +119,12 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private final @Nullable String advertised;
 
   private final FormationFile file;
-  private final NodeCredentials temporaryCredentials;
+
+  /**
+   * The credentials of the temporary server, which no node trusts. They are created on first use.
+   */
+  private @Nullable NodeCredentials temporaryCredentials;
+
   private final GrpcEventLoops connections;
   private final Loop loop;
   private final BlockingWork work;
@@ -176,22 +182,24 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
             ? null
             : Advertised.address(settled, listen.port()).toString();
     file = new FormationFile(settings.directory());
-    temporaryCredentials = Bootstrap.trial(settings).credentials();
-    // A single member that knows its own address opens no connection.
-    if (members.majority() > 1 || advertised == null) {
-      TlsTrial.require(temporaryCredentials);
-    }
     secrets.stream()
         .flatMap(each -> ClusterSecret.warning(each).stream())
         .forEach(warning -> LOG.warn("the cluster's secret {}", warning));
-    ClusterSecret secret = new ClusterSecret(secrets);
     Time time = settings.time();
     String name = "swarm-" + settings.hostname() + "-cluster";
     try {
-      connections = resources.own(new GrpcEventLoops(name + "-net", time));
       loop = resources.own(time.newLoop(name));
       work = resources.own(new BlockingWork(time, name + "-work", loop));
-      client = resources.own(new MeetClient(secret, temporaryCredentials, connections));
+      // Deriving the keys takes about as long as loading TLS, so both run at the same time.
+      CompletableFuture<ClusterSecret> derived = work.call(() -> new ClusterSecret(secrets));
+      NodeCredentials forMeetings = credentialsForMeetings();
+      // A single member that knows its own address opens no connection.
+      if (members.majority() > 1 || advertised == null) {
+        TlsTrial.require(forMeetings);
+      }
+      connections = resources.own(new GrpcEventLoops(name + "-net", time));
+      ClusterSecret secret = Joining.await(derived);
+      client = resources.own(new MeetClient(secret, forMeetings, connections));
       service = new MeetService(secret, time, this::reply);
       formation = new Formation(loop, this, Objects.toString(requiredClusterId, ""));
       backend = new DeferredBackend(loop, new Waiting(time), this::notReadyError);
@@ -203,6 +211,30 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       Closeables.undoAfter(failed, resources::close);
       throw failed;
     }
+  }
+
+  /**
+   * Returns the credentials with which this member calls the others. Any certificate will do,
+   * because the secret authenticates these calls, so a formed member saves the work of creating an
+   * authority.
+   */
+  private NodeCredentials credentialsForMeetings() {
+    try {
+      if (directory.hasMembership() && !directory.isLocked()) {
+        return directory.credentials();
+      }
+    } catch (StorageException damaged) {
+      LOG.debug(
+          "the saved credentials are unreadable; the start reports this if it needs them", damaged);
+    }
+    return temporaryCredentials();
+  }
+
+  private synchronized NodeCredentials temporaryCredentials() {
+    if (temporaryCredentials == null) {
+      temporaryCredentials = Bootstrap.trial(settings).credentials();
+    }
+    return temporaryCredentials;
   }
 
   /**
@@ -687,7 +719,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       formationServer =
           NodeServer.start(
               listen.resolve(),
-              NodeTls.server(NodeTls.Source.of(temporaryCredentials)),
+              NodeTls.server(NodeTls.Source.of(temporaryCredentials())),
               connections,
               service);
     }

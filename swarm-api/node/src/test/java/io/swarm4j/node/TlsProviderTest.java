@@ -119,6 +119,19 @@ class TlsProviderTest {
             "a manager without peers works");
   }
 
+  @Test
+  void aFormedMemberChecksThePolicyWithoutCreatingAnAuthority() throws Exception {
+    try (TestCluster cluster = new TestCluster(root, 3)) {
+      cluster.startAll();
+    }
+
+    String output =
+        OwnJvm.run(ForbiddenTls.class, root, "-Ddisabled=TLSv1.3", "-Xlog:class+load:stdout:none");
+
+    int refusal = output.indexOf("member: this JVM does not allow the TLS that nodes need");
+    assertThat(refusal).isPositive().isLessThan(output.indexOf("pki.CertificateAuthority source"));
+  }
+
   private static String[] properties(String settings) {
     return Stream.of(settings.split(" ")).map(each -> "-D" + each).toArray(String[]::new);
   }
