@@ -3,11 +3,14 @@ package io.swarm4j.examples.bench;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.AgentListener;
 import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.internal.ReplicatedLink;
 import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.membership.Joining;
@@ -22,6 +25,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.JoinRequest;
 import io.swarm4j.node.internal.rpc.RecordMarshaller;
 import io.swarm4j.node.internal.rpc.RemoteManagers;
+import io.swarm4j.raft.internal.ratis.TlsProvider;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.sim.SimulatedRuntime;
@@ -30,7 +34,6 @@ import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 import java.security.KeyPair;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
@@ -39,6 +42,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -52,18 +57,21 @@ final class Fleet implements AutoCloseable {
   private static final Duration CALL = Duration.ofSeconds(60);
   private static final int JOINS_AT_A_TIME = 50;
   private static final int JOIN_ATTEMPTS = 5;
-  private static final int MAX_BACKLOG = 32;
+  private static final int MAX_CONNECTING = Integer.getInteger("bench.connecting", 32);
+  private static final String PROVIDER = "swarm4j.tls.provider";
   private static final RecordMarshaller<FromManager> WIRE =
       new RecordMarshaller<>(FromManager.class);
 
   private final Time time = new RealTime();
   private final GrpcEventLoops connections = new GrpcEventLoops("fleet-net", time);
   private final Loop loop = time.newLoop("fleet-agents");
-  private final List<Agent> agents = new ArrayList<>();
+  private final Queue<Agent> unstarted = new ConcurrentLinkedQueue<>();
+  private final boolean hasSetProvider = preferBoringSsl();
   private final Set<NodeId> registered = ConcurrentHashMap.newKeySet();
   private final Set<NodeId> recipients = new HashSet<>();
   private final Queue<ManagerClient> clients = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger backlog = new AtomicInteger();
+  private final Semaphore turns = new Semaphore(MAX_CONNECTING);
+  private final AtomicInteger attempts = new AtomicInteger();
   private final AtomicInteger repeated = new AtomicInteger();
   private long bytes;
   private volatile long lastMessageNanos = System.nanoTime();
@@ -77,6 +85,24 @@ final class Fleet implements AutoCloseable {
   record Traffic(int workers, long bytes) {}
 
   /**
+   * Selects BoringSSL for this JVM unless the user has chosen a provider, and returns whether it
+   * did. Its handshakes leave more processor time to the managers, which keep their default
+   * provider.
+   */
+  private static boolean preferBoringSsl() {
+    if (System.getProperties().putIfAbsent(PROVIDER, "boringssl") != null) {
+      return false;
+    }
+    try {
+      TlsProvider.check();
+      return true;
+    } catch (SwarmException doesNotLoad) {
+      System.clearProperty(PROVIDER);
+      return false;
+    }
+  }
+
+  /**
    * Joins {@code count} worker nodes to the swarm through the leader. They do not open their
    * sessions until {@link #start} is called.
    */
@@ -88,7 +114,7 @@ final class Fleet implements AutoCloseable {
             IntStream.range(from, Math.min(count, from + JOINS_AT_A_TIME))
                 .mapToObj(number -> join(client, token, leader, number))
                 .toList();
-        joining.forEach(agent -> agents.add(agent.join()));
+        joining.forEach(agent -> unstarted.add(agent.join()));
       }
     }
   }
@@ -149,26 +175,64 @@ final class Fleet implements AutoCloseable {
   }
 
   /**
-   * Connects a simulated worker node to a manager. Throws an exception instead if this process's
-   * network threads are still busy with too many earlier connection attempts.
-   *
-   * <p>Real machines perform their handshakes in parallel, but here thousands of handshakes would
-   * queue on two threads and all time out. An attempt that is only waiting for the manager's reply
-   * does not count toward the limit.
+   * Connects a worker to a manager, or throws an exception if too many workers are connecting. Real
+   * machines perform their handshakes in parallel, but here thousands of handshakes would queue on
+   * two threads and all time out.
    */
   private Managers.Link attempt(Managers remote, Consumer<ToNode> receiver, Runnable closed) {
-    if (backlog.get() >= MAX_BACKLOG) {
-      throw new UnavailableException("the fleet is behind");
+    if (!turns.tryAcquire()) {
+      throw new UnavailableException("too many workers of the fleet are connecting");
     }
-    Managers.Link link = remote.connect(receiver, closed);
-    connections
-        .group()
-        .forEach(
-            thread -> {
-              backlog.incrementAndGet();
-              thread.execute(backlog::decrementAndGet);
-            });
-    return link;
+    attempts.incrementAndGet();
+    return new Attempt(remote, receiver, closed);
+  }
+
+  /** A connection that counts against the limit until it is answered or closed. */
+  private final class Attempt implements ReplicatedLink {
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private final ReplicatedLink link;
+
+    Attempt(Managers remote, Consumer<ToNode> receiver, Runnable closed) {
+      link = (ReplicatedLink) remote.connect(receiver.andThen(answer -> endTurn()), closed);
+    }
+
+    private void endTurn() {
+      if (!ended.getAndSet(true)) {
+        turns.release();
+        startNext();
+      }
+    }
+
+    @Override
+    public void send(ToManager message) {
+      link.send(message);
+    }
+
+    @Override
+    public boolean hasOtherManagers() {
+      return link.hasOtherManagers();
+    }
+
+    @Override
+    public boolean isEstablished() {
+      return link.isEstablished();
+    }
+
+    @Override
+    public void retryBusyLeader() {
+      link.retryBusyLeader();
+    }
+
+    @Override
+    public void close() {
+      link.close();
+      endTurn();
+    }
+  }
+
+  /** Returns the number of connections that the workers have opened since the previous call. */
+  int takeAttempts() {
+    return attempts.getAndSet(0);
   }
 
   private void handle(NodeId worker, ToNode message) {
@@ -217,9 +281,20 @@ final class Fleet implements AutoCloseable {
     registered.clear();
   }
 
-  /** Starts all workers, so that they open their sessions at the same time. */
+  /**
+   * Starts as many workers as may connect at a time. Each further worker starts when a turn ends.
+   */
   void start() {
-    agents.forEach(Agent::start);
+    for (int i = 0; i < MAX_CONNECTING; i++) {
+      startNext();
+    }
+  }
+
+  private void startNext() {
+    Agent next = unstarted.poll();
+    if (next != null) {
+      next.start();
+    }
   }
 
   /** Closes all connections abruptly, as if the workers' machines had failed. */
@@ -228,5 +303,8 @@ final class Fleet implements AutoCloseable {
     loop.close();
     clients.forEach(ManagerClient::close);
     connections.close();
+    if (hasSetProvider) {
+      System.clearProperty(PROVIDER);
+    }
   }
 }

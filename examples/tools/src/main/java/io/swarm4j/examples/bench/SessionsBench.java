@@ -76,6 +76,9 @@ final class SessionsBench implements AutoCloseable {
     // Fleet, and only count the received bytes.
     BenchProcess worker = start("w1");
     connect(managers, worker);
+    if (Boolean.getBoolean("bench.brief")) {
+      return;
+    }
     deploy(managers.get(0));
 
     String leading = managers.get(0).get("leader");
@@ -110,13 +113,27 @@ final class SessionsBench implements AutoCloseable {
     fleet.join(first.get("token WORKER"), address, workers - 1);
 
     Duration used = first.processorTime();
+    double work = number(first, "work");
+    Duration ofClients = ownProcessorTime();
     long begun = System.nanoTime();
     fleet.start();
     await(first, "ready", workers, "workers have a session");
     recordWithTarget("all connect at once", "s", 60, secondsSince(begun));
-    note("all connect, leader's CPU", "s", first.processorTime().minus(used).toMillis() / 1e3);
+    double cpu = first.processorTime().minus(used).toMillis() / 1e3;
+    note("all connect, leader's CPU", "s", cpu);
+    note(
+        "all connect, leader's compilers and collector",
+        "s",
+        Math.max(0, cpu - (number(first, "work") - work) / 1e9));
+    note("all connect, workers' CPU", "s", ownProcessorTime().minus(ofClients).toMillis() / 1e3);
+    recordWithTarget(
+        "all connect, attempts", "per worker", 1.5, fleet.takeAttempts() / (workers - 1.0));
     await(worker, "known", workers + MANAGERS, "nodes are known to a worker");
     note("sent to a worker to begin", "kB", traffic().bytes() / 1e3 / workers);
+  }
+
+  private static Duration ownProcessorTime() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
   private void deploy(BenchProcess manager) throws InterruptedException {
@@ -187,6 +204,7 @@ final class SessionsBench implements AutoCloseable {
     await(fleet::sessions, workers - 1, "workers have a session with the new leader");
     await(witness, "ready", workers, "workers are ready under the new leader");
     note("leader killed to all connected", "s", secondsSince(killed));
+    note("leader killed, attempts", "per worker", fleet.takeAttempts() / (workers - 1.0));
     note("sent to a worker to resume", "kB", traffic().bytes() / 1e3 / workers);
     String[] losses = witness.get("losses").split(" ", -1);
     recordWithTarget("workers taken for down", "nodes", 0, Integer.parseInt(losses[0]));
