@@ -169,6 +169,11 @@ final class Fencing {
     return guards.values().stream().anyMatch(guard -> guard.run.isFenced() && guard.lease.isHeld());
   }
 
+  /** Checks whether any task, fenced or not, must stop after some time without a leader. */
+  boolean limitsAnyTask() {
+    return !guards.isEmpty();
+  }
+
   /** Discards the lease and timer of a task that has ended or was removed from the node. */
   void release(TaskRun run) {
     waiting.remove(run);

@@ -201,13 +201,8 @@ final class ManagerConnection {
       fresh.send(first);
       planSearch();
       heartbeat.cancel();
-      heartbeat =
-          loop.schedule(
-              backoff.limit(fencing.timing()),
-              () -> {
-                backoff.timedOut();
-                lost(mine, "the manager did not answer the registration");
-              });
+      Duration limit = backoff.limit(fencing.timing());
+      heartbeat = loop.schedule(limit, () -> registrationIsLate(limit));
     } catch (RuntimeException unreachable) {
       LOG.debug("node {} cannot reach a manager", node, unreachable);
       closeLink();
@@ -216,12 +211,38 @@ final class ManagerConnection {
   }
 
   /**
+   * Gives up an unanswered registration. A node that has completed its handshake first waits as
+   * long as it would for heartbeats, because another handshake would only add to the leader's load.
+   */
+  private void registrationIsLate(Duration waited) {
+    if (link instanceof ReplicatedLink slow && slow.isEstablished() && canWaitForBusyLeader()) {
+      NodeTiming timing = fencing.timing();
+      Duration longest =
+          timing
+              .heartbeatRetry(slow.hasOtherManagers())
+              .multipliedBy(1L + timing.maxUnansweredHeartbeats(notifiedOfElections));
+      if (longest.compareTo(waited) > 0) {
+        heartbeat = loop.schedule(longest.minus(waited), () -> registrationIsLate(longest));
+        return;
+      }
+    }
+    backoff.timedOut();
+    lost(connection, "the manager did not answer the registration");
+  }
+
+  private boolean canWaitForBusyLeader() {
+    return !fencing.timing().hasFailoverTime() && !fencing.limitsAnyTask();
+  }
+
+  /**
    * Reconnects immediately if a leader was elected in a term that the node has not seen yet. See
    * {@link Agent#leaderElected}.
    */
   void leaderElected(long term) {
     notifiedOfElections = true;
-    if (recovered && !closed && term > Math.max(latestTerm, soughtTerm)) {
+    // The node's own manager announces its term again when it is ready to lead.
+    boolean sought = term < soughtTerm || (term == soughtTerm && link != null);
+    if (recovered && !closed && term > latestTerm && !sought) {
       soughtTerm = term;
       retry.cancel();
       backoff.reset();
@@ -258,7 +279,10 @@ final class ManagerConnection {
 
   private void connectionClosed(long which, MonotonicTime begun) {
     if (which == connection && !hasSession()) {
-      backoff.closedAfter(begun.until(MonotonicTime.now(loop)));
+      boolean busy = backoff.closedAfter(begun.until(MonotonicTime.now(loop)));
+      if (busy && link instanceof ReplicatedLink dropped && canWaitForBusyLeader()) {
+        dropped.retryBusyLeader();
+      }
     }
     lost(which, "the connection was closed");
   }

@@ -86,10 +86,11 @@ final class RegistrationDelays {
 
   /**
    * Records that the manager closed the connection after {@code waited} without answering the
-   * registration.
+   * registration, and returns whether the manager counts as overloaded.
    */
-  void closedAfter(Duration waited) {
+  boolean closedAfter(Duration waited) {
     busy = !smallSwarm && waited.compareTo(OVERLOAD_THRESHOLD) >= 0;
+    return busy;
   }
 
   /**

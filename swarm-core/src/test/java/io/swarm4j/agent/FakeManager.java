@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.ReplicatedLink;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
@@ -43,6 +44,11 @@ final class FakeManager implements Managers {
   @Nullable NodeDescription described;
   Agent agent;
   boolean reachable = true;
+
+  /** Whether connections count as having completed a handshake over a network. */
+  boolean established;
+
+  int busyRetries;
 
   /** Closes the most recent connection. */
   Runnable hangUp = () -> {};
@@ -106,7 +112,22 @@ final class FakeManager implements Managers {
     }
     out = receiver;
     hangUp = closed;
-    return new Link() {
+    return new ReplicatedLink() {
+      @Override
+      public boolean hasOtherManagers() {
+        return false;
+      }
+
+      @Override
+      public boolean isEstablished() {
+        return established;
+      }
+
+      @Override
+      public void retryBusyLeader() {
+        busyRetries++;
+      }
+
       @Override
       public void send(ToManager message) {
         heard.add(message);

@@ -17,4 +17,17 @@ public interface ReplicatedLink extends Managers.Link {
    * only be slow.
    */
   default void seekOtherLeader() {}
+
+  /**
+   * Checks whether the manager has completed the handshake, and so has received the first message.
+   */
+  default boolean isEstablished() {
+    return false;
+  }
+
+  /**
+   * Makes the next connection go to the same manager, if that is the presumed leader and was merely
+   * too busy for a handshake.
+   */
+  default void retryBusyLeader() {}
 }

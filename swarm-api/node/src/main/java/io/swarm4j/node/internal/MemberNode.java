@@ -26,6 +26,7 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.UserSpacePlane;
@@ -76,6 +77,7 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.time.internal.VitalLoops;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -227,6 +229,7 @@ public final class MemberNode implements AutoCloseable {
       renewal =
           resources.own(
               new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
+      known.locateLocalFollower(this::localFollower);
       remote = new RemoteManagers(client, known, chance, this::handle);
       runtime = untilAssembled.own(newRuntime());
       runtime.locate(settings.directory());
@@ -385,14 +388,30 @@ public final class MemberNode implements AutoCloseable {
    * manager is the leader, and over the network otherwise.
    */
   private Managers orLocalLeader(RemoteManagers remote) {
+    ElectionPause pause = new ElectionPause();
     return (receiver, onClose) -> {
       ManagerPart part = manager();
+      if (part != null
+          && part.view().revision() > 0
+          && pause.skipsAttempt(
+              part.leader() != null,
+              NodeTiming.of(part.view().cluster().spec()),
+              MonotonicTime.now(agentLoop))) {
+        throw new UnavailableException("the managers are electing a leader");
+      }
       if (part == null || !part.manager().isLeading()) {
         return remote.connect(receiver, onClose);
       }
       Managers local = new LocalManagers(part.manager().dispatcher());
       return (part.isOnlyManager() ? SoleProcess.over(local) : local).connect(receiver, onClose);
     };
+  }
+
+  private KnownManagers.@Nullable LocalFollower localFollower() {
+    ManagerPart part = manager();
+    return part == null || part.manager().isLeading()
+        ? null
+        : new KnownManagers.LocalFollower(part.address(), part.leader());
   }
 
   private Runtime newRuntime() {

@@ -6,6 +6,7 @@ import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.Trust;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds a node's current TLS credentials, and saves new credentials to disk before they are used.
@@ -14,6 +15,9 @@ import java.util.List;
 public final class OwnCredentials implements NodeTls.Source {
   private final NodeDirectory directory;
   private volatile NodeCredentials current;
+  private volatile @Nullable Described described;
+
+  private record Described(NodeCredentials credentials, NodeDescription.Trust trust) {}
 
   public OwnCredentials(NodeDirectory directory, NodeCredentials current) {
     this.directory = directory;
@@ -44,8 +48,18 @@ public final class OwnCredentials implements NodeTls.Source {
    * Returns the root fingerprint, issuer and expiry of the node's certificate, which the node
    * reports to the managers.
    */
+  @SuppressWarnings("ReferenceEquality") // Changed credentials are a new object.
   public NodeDescription.Trust describe() {
     NodeCredentials now = current;
+    Described known = described;
+    if (known == null || known.credentials != now) {
+      known = new Described(now, describe(now));
+      described = known;
+    }
+    return known.trust;
+  }
+
+  private static NodeDescription.Trust describe(NodeCredentials now) {
     List<java.security.cert.X509Certificate> roots = now.trust().roots();
     return new NodeDescription.Trust(
         Certificates.fingerprint(roots.get(0)), issuer(now), now.expires());

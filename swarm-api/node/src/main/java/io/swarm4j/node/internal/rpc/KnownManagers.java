@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class KnownManagers {
+  /** The number of consecutive retries of a busy leader, after which another manager is asked. */
+  static final int MAX_BUSY_RETRIES = 3;
+
   private final Set<String> addresses = new LinkedHashSet<>();
   private final Set<String> tried = new HashSet<>();
   private final Map<NodeId, String> suggested = new LinkedHashMap<>();
@@ -28,6 +33,19 @@ public final class KnownManagers {
   private final Consumer<List<String>> changed;
   private List<String> seeds = List.of();
   private @Nullable String leader;
+
+  /** The result of the last {@link #pick}, if that was the presumed leader. */
+  private @Nullable String pickedLeader;
+
+  private int busyRetries;
+  private volatile Supplier<@Nullable LocalFollower> localFollower = () -> null;
+
+  /**
+   * The manager in this process, while it does not lead.
+   *
+   * @param leader the address to which it would redirect a caller, or null if it knows no leader
+   */
+  public record LocalFollower(HostPort address, @Nullable String leader) {}
 
   /**
    * Creates the list from saved addresses. The first address is presumed to be the leader, because
@@ -40,6 +58,28 @@ public final class KnownManagers {
     this.addresses.addAll(known);
     this.changed = changed;
     this.leader = known.isEmpty() ? null : known.get(0);
+  }
+
+  /**
+   * Sets the source of this node's own manager, which returns null if there is none or it leads.
+   */
+  public void locateLocalFollower(Supplier<@Nullable LocalFollower> source) {
+    localFollower = source;
+  }
+
+  /**
+   * Returns the answer of this node's own manager, if that listens at the address and does not
+   * lead. Otherwise returns null. Asking over the network would cost both sides of a handshake,
+   * typically during an election.
+   */
+  ManagerClient.@Nullable Refusal localRefusal(HostPort address) {
+    LocalFollower own = localFollower.get();
+    return own == null || !own.address().equals(address)
+        ? null
+        : new ManagerClient.Refusal(
+            Status.UNAVAILABLE.withDescription("this manager does not lead the swarm"),
+            own.leader(),
+            address.toString());
   }
 
   /** Replaces the known addresses. An empty list is ignored. */
@@ -86,6 +126,7 @@ public final class KnownManagers {
    */
   synchronized void reached(String address) {
     leader = address;
+    busyRetries = 0;
     tried.clear();
     suggested.clear();
     referred.clear();
@@ -156,10 +197,24 @@ public final class KnownManagers {
    */
   synchronized HostPort pick(Chance chance) {
     String presumed = leader;
+    pickedLeader = presumed;
+    if (presumed == null) {
+      busyRetries = 0;
+    }
     leader = null;
     String next = presumed == null ? untried(chance) : presumed;
     tried.add(next);
     return HostPort.parse(next);
+  }
+
+  /**
+   * Makes {@link #pick} repeat its last choice if that was the presumed leader. A follower would
+   * spend a handshake only to name the same leader.
+   */
+  synchronized void retryBusyLeader() {
+    if (leader == null && busyRetries++ < MAX_BUSY_RETRIES) {
+      leader = pickedLeader;
+    }
   }
 
   private String untried(Chance chance) {

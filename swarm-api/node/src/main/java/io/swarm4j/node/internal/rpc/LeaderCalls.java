@@ -89,7 +89,14 @@ public final class LeaderCalls implements AutoCloseable {
   public CompletionStage<WriteOutcome> write(WriteRequest request, Duration limit) {
     // A unary call that begins just before the limit may also take one more try's time.
     MonotonicTime deadline = MonotonicTime.now(loop).plus(limit.plus(ONE_TRY));
-    return call(manager -> streamTo(manager).send(request, deadline), limit);
+    return call(
+        manager -> {
+          Refusal own = managers.localRefusal(manager);
+          return own == null
+              ? streamTo(manager).send(request, deadline)
+              : CompletableFuture.failedFuture(own);
+        },
+        limit);
   }
 
   private WriteStream streamTo(HostPort manager) {

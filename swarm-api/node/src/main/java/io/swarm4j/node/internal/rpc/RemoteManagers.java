@@ -82,6 +82,13 @@ public final class RemoteManagers implements Managers {
   @Override
   public Link connect(Consumer<ToNode> receiver, Runnable closed) {
     HostPort address = known.pick(chance);
+    ManagerClient.Refusal own = known.localRefusal(address);
+    if (own != null) {
+      if (own.leader() != null) {
+        known.leads(own.leader());
+      }
+      throw own.toException();
+    }
     ManagedChannel channel = client.open(address);
     Connection connection = new Connection(address, channel, receiver, closed);
     connection.start();
@@ -164,6 +171,20 @@ public final class RemoteManagers implements Managers {
     @Override
     public boolean hasOtherManagers() {
       return known.count() > 1;
+    }
+
+    @Override
+    public boolean isEstablished() {
+      synchronized (waiting) {
+        return sentAnyMessage;
+      }
+    }
+
+    @Override
+    public void retryBusyLeader() {
+      if (!isEstablished()) {
+        known.retryBusyLeader();
+      }
     }
 
     @Override

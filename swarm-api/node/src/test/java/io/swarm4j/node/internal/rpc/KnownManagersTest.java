@@ -36,4 +36,17 @@ class KnownManagersTest {
 
     assertThat(stored).isEmpty();
   }
+
+  @Test
+  void aBusyLeaderIsRetriedAFewTimesButABusyFollowerIsNot() {
+    for (int i = 0; i <= KnownManagers.MAX_BUSY_RETRIES; i++) {
+      assertThat(known.pick(chance)).isEqualTo(HostPort.parse("a:1"));
+      known.retryBusyLeader();
+    }
+    HostPort follower = known.pick(chance);
+    known.retryBusyLeader();
+
+    assertThat(List.of(follower, known.pick(chance)))
+        .containsExactlyInAnyOrder(HostPort.parse("b:1"), HostPort.parse("c:1"));
+  }
 }

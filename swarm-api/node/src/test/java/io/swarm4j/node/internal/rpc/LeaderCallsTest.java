@@ -2,10 +2,13 @@ package io.swarm4j.node.internal.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
+import io.swarm4j.store.LogEntry;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.VirtualTime;
@@ -110,5 +113,35 @@ class LeaderCallsTest {
                     .withThrowableThat()
                     .withCauseInstanceOf(UnavailableException.class)
                     .withMessageContaining("this node is closed"));
+  }
+
+  @Test
+  void aFollowerOpensNoConnectionToItselfForAWriteOrASession() {
+    KnownManagers known = new KnownManagers(List.of("127.0.0.1:1"), news -> {});
+    HostPort own = HostPort.parse("127.0.0.1:1");
+    known.locateLocalFollower(() -> new KnownManagers.LocalFollower(own, null));
+    NodeProtocol.WriteRequest request =
+        new NodeProtocol.WriteRequest(
+            0,
+            new LogEntry(1, 1, time.now(), List.of(), List.of()),
+            List.of(),
+            1,
+            null,
+            null,
+            null);
+
+    CompletableFuture<?> write =
+        new LeaderCalls(client, known, loop, time.newChance())
+            .write(request, Duration.ofSeconds(1))
+            .toCompletableFuture();
+    time.advance(Duration.ofSeconds(2));
+    assertThat(write).isCompletedExceptionally();
+
+    known.locateLocalFollower(() -> new KnownManagers.LocalFollower(own, "127.0.0.1:2"));
+    RemoteManagers remote = new RemoteManagers(client, known, time.newChance(), news -> {});
+    assertThatThrownBy(() -> remote.connect(said -> {}, () -> {}))
+        .isInstanceOf(UnavailableException.class);
+    assertThat(known.all()).startsWith(HostPort.parse("127.0.0.1:2"));
+    assertThat(tries).hasValue(0);
   }
 }
