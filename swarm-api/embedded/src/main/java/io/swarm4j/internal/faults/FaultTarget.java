@@ -1,6 +1,7 @@
 package io.swarm4j.internal.faults;
 
 import io.swarm4j.Faults;
+import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
@@ -120,5 +121,18 @@ record FaultTarget(Kind kind, String name) implements Predicate<Peer> {
   @Override
   public String toString() {
     return name;
+  }
+
+  /** Returns the target that an argument of {@code Faults} names, and rejects a missing name. */
+  static FaultTarget checked(View view, String name) {
+    Check.of("Faults").present(name, "name").orThrow();
+    return named(view, name);
+  }
+
+  /** Returns the named target, and rejects one of another kind with the text {@code accepted}. */
+  static FaultTarget checked(View view, String name, Kind kind, String accepted) {
+    FaultTarget side = checked(view, name);
+    Check.of("Faults").that(side.kind() == kind, "name", name, accepted).orThrow();
+    return side;
   }
 }

@@ -197,7 +197,7 @@ final class NamedRoutes {
 
   private void warn(String host, String why) {
     if (warned.size() < MAX_WARNINGS && warned.add(host)) {
-      FaultsApi.report(
+      ActiveFaults.report(
           "the proxy refuses connections to '" + Printable.line(host) + "', because " + why);
     }
   }

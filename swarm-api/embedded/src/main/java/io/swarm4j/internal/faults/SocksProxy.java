@@ -142,7 +142,7 @@ final class SocksProxy implements RelayLoop.Relay {
     private void answerInHttp() throws IOException {
       if (!hasWarnedOfHttp) {
         hasWarnedOfHttp = true;
-        FaultsApi.report("a client has sent HTTP to the proxy. " + NOT_HTTP);
+        ActiveFaults.report("a client has sent HTTP to the proxy. " + NOT_HTTP);
       }
       // A client whose CONNECT request fails shows only the status line.
       client.write(
