@@ -29,6 +29,7 @@
       io.swarm4j.model.NodeDescription:16
       io.swarm4j.model.Service:13
       io.swarm4j.model.Service:15
+      io.swarm4j.model.TaskStatus:7
       io.swarm4j.model.UpdatePolicy:8
     </former.factories>
   </properties>

@@ -10,6 +10,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.sim.SimulatedCluster;
 import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulationOptions;
@@ -67,6 +68,7 @@ class PriorityTest {
             task ->
                 assertThat(task.status().err())
                     .isEqualTo("made room for web.1, which has priority 10 over 0"));
+    assertThat(ended("batch").get(0).status().marks()).containsExactly(TaskStatus.Mark.PREEMPTED);
   }
 
   @Test

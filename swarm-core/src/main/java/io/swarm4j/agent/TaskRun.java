@@ -15,6 +15,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.model.internal.StaleImages;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.Objects;
@@ -382,18 +383,17 @@ final class TaskRun {
       if (!assignment().service().mode().isJob()) {
         lasting.restartsOn(assignment().service().task().effectiveRestart().condition());
       }
-      then(lasting.defect(), this::replace);
+      then(lasting.defect(), defect -> replace(defect, lasting.wasStartedAgain()));
     }
   }
 
-  private void replace(String defect) {
-    if (isOver()
-        && !stopping
-        && FormerTexts.isStartedAgain(defect)
-        && !assignment().service().mode().isJob()) {
+  private void replace(String defect, boolean startedAgain) {
+    if (isOver() && !stopping && startedAgain && !assignment().service().mode().isJob()) {
       // The operator wants the service to run, so the exit no longer counts as the task's result.
       TaskState state = status.state() == TaskState.COMPLETE ? TaskState.SHUTDOWN : status.state();
-      report(status.withState(state).because(new Reason.NodeLost(agent.node(), defect), defect));
+      TaskStatus amended =
+          status.withState(state).because(new Reason.NodeLost(agent.node(), defect), defect);
+      report(TaskEnds.marked(amended, TaskStatus.Mark.STARTED_AGAIN));
     }
     if (isOver() || stopping || desired.isAfter(TaskState.COMPLETE)) {
       return;

@@ -8,6 +8,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.TaskStatus.Mark;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.model.internal.TaskEnds;
@@ -17,6 +18,7 @@ import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.volume.internal.StorageClaims;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -31,6 +33,9 @@ import java.util.function.Predicate;
 final class StatusMerge {
   /** The first feature level at which agents redact the error texts that they report. */
   private static final int REDACTING_AGENTS = 3;
+
+  /** The first feature level at which the marks of a status are stored. */
+  private static final int STORED_MARKS = 10;
 
   private StatusMerge() {}
 
@@ -79,6 +84,12 @@ final class StatusMerge {
             // Truncate long error texts on the manager, because agents up to version 0.3.0 send
             // them in full.
             task, Redactor.cut(redacted(tx, task, reported)));
+    if (tx.cluster().featureLevel() < STORED_MARKS) {
+      merged = merged.withMarks(Set.of()); // A repeated report must equal the stored status.
+    } else if (task.status().marks().contains(Mark.PREEMPTED)
+        && Objects.equals(merged.reason(), task.status().reason())) {
+      merged = TaskEnds.marked(merged, Mark.PREEMPTED); // The node repeats only the reason.
+    }
     if (!merged.equals(task.status())) {
       tx.put(task.withStatus(merged));
     }

@@ -11,8 +11,27 @@ import java.time.Instant;
  * @param message the reason for the state, in Docker's wording
  * @param address the node's address as the managers see it
  * @param since the time at which the node entered this state
+ * @param downAfterLease whether the leader has waited for the node's lease to expire. A swarm below
+ *     feature level 10 does not store this, so prefer {@link #isLeaseExpired()}
  */
-public record NodeStatus(NodeState state, String message, String address, Instant since) {
+public record NodeStatus(
+    NodeState state,
+    String message,
+    String address,
+    Instant since,
+    @SinceLevel(value = 10, instead = SinceLevel.NOTHING) boolean downAfterLease) {
+
+  /**
+   * Creates a status that says nothing about the node's lease.
+   *
+   * @param state the connection state
+   * @param message the reason for the state, in Docker's wording
+   * @param address the node's address as the managers see it
+   * @param since the time at which the node entered this state
+   */
+  public NodeStatus(NodeState state, String message, String address, Instant since) {
+    this(state, message, address, since, false);
+  }
 
   /**
    * {@return whether the node is down because its lease has expired} The lease is a time-limited
@@ -27,7 +46,7 @@ public record NodeStatus(NodeState state, String message, String address, Instan
    * @since 0.3.0
    */
   public boolean isLeaseExpired() {
-    return state == NodeState.DOWN && FormerTexts.isLeaseExpired(message);
+    return state == NodeState.DOWN && (downAfterLease || FormerTexts.isLeaseExpired(message));
   }
 
   /**
@@ -37,7 +56,12 @@ public record NodeStatus(NodeState state, String message, String address, Instan
    * @since 0.3.0
    */
   public NodeStatus withLeaseExpired(Instant at) {
-    return to(NodeState.DOWN, FormerTexts.LEASE_EXPIRED, state == NodeState.DOWN ? since : at);
+    return new NodeStatus(
+        NodeState.DOWN,
+        FormerTexts.LEASE_EXPIRED,
+        address,
+        state == NodeState.DOWN ? since : at,
+        true);
   }
 
   /**

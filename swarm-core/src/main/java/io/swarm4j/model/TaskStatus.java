@@ -4,8 +4,11 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swarm4j.model.internal.FormerTexts;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param container the status of the task's container or process, or null before it is created
  * @param health the result of the task's health checks, or null if it has none or they have not
  *     started
+ * @param marks the facts about the task on which the managers act. A swarm below feature level 10
+ *     stores none, so prefer {@link #isStopping()}
  */
 @RecordBuilder
 public record TaskStatus(
@@ -29,8 +34,23 @@ public record TaskStatus(
     String err,
     @Nullable Reason reason,
     @Nullable ContainerStatus container,
-    @Nullable TaskHealth health)
+    @Nullable TaskHealth health,
+    @SinceLevel(value = 10, instead = SinceLevel.NOTHING) Set<Mark> marks)
     implements TaskStatusBuilder.With {
+
+  /**
+   * A fact about a task that its state and the type of its reason do not express.
+   *
+   * @since 0.10.0
+   */
+  public enum Mark {
+    /** The task has stopped working, but cannot finish yet. */
+    STOPPING,
+    /** The task was stopped to make room for a task with a higher priority. */
+    PREEMPTED,
+    /** The task has ended, and an operator has started its container again. */
+    STARTED_AGAIN
+  }
 
   /**
    * Creates a status. In any state other than {@link TaskState#RUNNING}, a null reason is replaced
@@ -45,11 +65,42 @@ public record TaskStatus(
    * @param container the status of the task's container or process, or null before it is created
    * @param health the result of the task's health checks, or null if it has none or they have not
    *     started
+   * @param marks the facts about the task on which the managers act
+   * @since 0.10.0
    */
   public TaskStatus {
     if (state != TaskState.RUNNING && reason == null) {
       reason = Reason.InProgress.of(state);
     }
+    marks =
+        marks == null || marks.isEmpty()
+            ? Set.of()
+            : Collections.unmodifiableSet(EnumSet.copyOf(marks));
+  }
+
+  /**
+   * Creates a status without marks. In any state other than {@link TaskState#RUNNING}, a null
+   * reason is replaced by {@link Reason.InProgress}.
+   *
+   * @param state the lifecycle state that the task has reached
+   * @param at the time at which the task reached that state
+   * @param message a short description in Docker's wording, such as {@code started}
+   * @param err the error message, or an empty string if there is none
+   * @param reason the reason why the task is not running or not serving, or null while it is
+   *     serving
+   * @param container the status of the task's container or process, or null before it is created
+   * @param health the result of the task's health checks, or null if it has none or they have not
+   *     started
+   */
+  public TaskStatus(
+      TaskState state,
+      Instant at,
+      String message,
+      String err,
+      @Nullable Reason reason,
+      @Nullable ContainerStatus container,
+      @Nullable TaskHealth health) {
+    this(state, at, message, err, reason, container, health, Set.of());
   }
 
   /**
@@ -109,7 +160,12 @@ public record TaskStatus(
    * @param newErr the error message, or an empty string for none
    */
   public TaskStatus because(@Nullable Reason newReason, String newErr) {
-    return new TaskStatus(state, at, message, newErr, newReason, container, health);
+    Set<Mark> kept = marks;
+    if (!marks.isEmpty() && !Objects.equals(reason, newReason)) {
+      // The other marks describe the former reason.
+      kept = marks.contains(Mark.STOPPING) ? Set.of(Mark.STOPPING) : Set.of();
+    }
+    return new TaskStatus(state, at, message, newErr, newReason, container, health, kept);
   }
 
   /**
@@ -123,7 +179,14 @@ public record TaskStatus(
   public TaskStatus stopping(Instant since, String why) {
     Instant begin = isStopping() ? at : since;
     return new TaskStatus(
-        state, begin, FormerTexts.STOPPING, why, new Reason.Stopped(why), container, health);
+        state,
+        begin,
+        FormerTexts.STOPPING,
+        why,
+        new Reason.Stopped(why),
+        container,
+        health,
+        Set.of(Mark.STOPPING));
   }
 
   /**
@@ -133,7 +196,8 @@ public record TaskStatus(
    * @since 0.3.0
    */
   public boolean isStopping() {
-    return !state.isTerminal() && FormerTexts.isStopping(message);
+    return !state.isTerminal()
+        && (marks.contains(Mark.STOPPING) || FormerTexts.isStopping(message));
   }
 
   /**
@@ -166,7 +230,8 @@ public record TaskStatus(
             && Objects.equals(err, that.err)
             && Objects.equals(reason, that.reason)
             && Objects.equals(container, that.container)
-            && Objects.equals(health, that.health));
+            && Objects.equals(health, that.health)
+            && marks.equals(that.marks));
   }
 
   /**

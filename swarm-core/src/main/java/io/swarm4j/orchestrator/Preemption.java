@@ -9,6 +9,9 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskStatus.Mark;
+import io.swarm4j.model.internal.FormerTexts;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
@@ -44,8 +47,6 @@ public final class Preemption implements Reconciler {
    * examines many tasks.
    */
   private static final int MAX_SEARCHES = 8;
-
-  private static final String MADE_ROOM = "made room for ";
 
   private final RestartSupervisor restarts;
   private final Search search;
@@ -130,8 +131,7 @@ public final class Preemption implements Reconciler {
 
   /** Checks whether a task was stopped to make room for a task with a higher priority. */
   public static boolean hasMadeRoom(Task task) {
-    return task.status().reason() instanceof Reason.Stopped why
-        && why.cause().startsWith(MADE_ROOM);
+    return task.status().marks().contains(Mark.PREEMPTED) || FormerTexts.hasMadeRoom(task.status());
   }
 
   private void consider(State state, Task task) {
@@ -239,7 +239,7 @@ public final class Preemption implements Reconciler {
     for (Task victim : found) {
       Service other = Objects.requireNonNull(tx.service(victim.serviceId()));
       String detail =
-          MADE_ROOM
+          FormerTexts.MADE_ROOM
               + (victim.scope().equals(task.scope())
                   ? service.name() + "." + task.slot()
                   : "a task of the operator")
@@ -247,7 +247,12 @@ public final class Preemption implements Reconciler {
               + priority
               + " over "
               + priority(tx, victim);
-      restarts.restart(tx, other, victim, new Reason.Stopped(detail), detail);
+      Reason cause = new Reason.Stopped(detail);
+      restarts.restart(tx, other, victim, cause, detail);
+      Task stopped = tx.task(victim.id());
+      if (stopped != null && cause.equals(stopped.status().reason())) {
+        tx.put(stopped.withStatus(TaskEnds.marked(stopped.status(), Mark.PREEMPTED)));
+      }
     }
     // Moves the task to the end of the waiting tasks, so that other tasks of equal priority get
     // their turn first.

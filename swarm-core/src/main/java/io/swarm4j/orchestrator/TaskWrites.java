@@ -12,6 +12,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.SharedStorage;
 import io.swarm4j.volume.internal.TaskGrants;
 import java.util.List;
+import java.util.Set;
 
 /** Provides the state changes by which the leader sets a task's desired state. */
 final class TaskWrites {
@@ -53,7 +54,10 @@ final class TaskWrites {
         if (TaskWaits.isWaitingForStorage(task) || StorageGate.isContested(tx, task)) {
           ended =
               ended.withStatus(
-                  task.status().because(cause, err).withMessage(FormerTexts.NEVER_STARTED));
+                  task.status()
+                      .because(cause, err)
+                      .withMessage(FormerTexts.NEVER_STARTED)
+                      .withMarks(Set.of()));
         }
       }
     }

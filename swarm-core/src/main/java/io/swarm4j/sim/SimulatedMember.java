@@ -345,7 +345,7 @@ final class SimulatedMember implements Formation.Member {
   }
 
   @Override
-  public void delayed(String reason) {
+  public void delayed(String reason, boolean expected) {
     cluster.note("member " + name() + " is delayed: " + reason);
   }
 }

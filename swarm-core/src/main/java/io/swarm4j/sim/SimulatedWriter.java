@@ -17,6 +17,7 @@ final class SimulatedWriter extends SimulatedContainer implements LastingContain
 
   private final SimulatedRuntime engine;
   private final CompletableFuture<String> defect = new CompletableFuture<>();
+  private boolean startedAgain;
 
   SimulatedWriter(SimulatedRuntime runtime, TaskContext context, SimulatedImage behaviour) {
     super(runtime, context, behaviour);
@@ -35,7 +36,8 @@ final class SimulatedWriter extends SimulatedContainer implements LastingContain
    * writes.
    */
   void restartedByEngine() {
-    if (hasStarted()) {
+    if (hasStarted() && !defect.isDone()) {
+      startedAgain = !isRunning();
       defect.complete(
           isRunning() ? "the container was restarted at the engine" : FormerTexts.STARTED_AGAIN);
     }
@@ -44,6 +46,11 @@ final class SimulatedWriter extends SimulatedContainer implements LastingContain
   @Override
   public CompletionStage<String> defect() {
     return defect;
+  }
+
+  @Override
+  public boolean wasStartedAgain() {
+    return startedAgain;
   }
 
   @Override

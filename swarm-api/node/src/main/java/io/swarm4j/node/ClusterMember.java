@@ -559,7 +559,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
           Reply reply = claim(leader, new Claim(address, settings.hostname(), request));
           Admission admission = reply.admission();
           if (admission == null) {
-            throw new UnavailableException(
+            throw new Formation.MustWaitException(
                 "waits until the leader at "
                     + leader
                     + " has a free manager position for this member");
@@ -588,7 +588,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     try {
       return Joining.awaitForTask(meet(leader, claim));
     } catch (UnavailableException refused) {
-      throw new UnavailableException(
+      throw new Formation.MustWaitException(
           "waits to be admitted by the leader at " + leader + ": " + refused.getMessage(), refused);
     }
   }
@@ -696,9 +696,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   @Override
-  public void delayed(String reason) {
+  public void delayed(String reason, boolean expected) {
     if (!closing) {
-      LOG.atLevel(reason.startsWith("waits") ? Level.INFO : Level.WARN)
+      LOG.atLevel(expected ? Level.INFO : Level.WARN)
           .log("this member is not part of its cluster yet: {}", reason);
     }
   }

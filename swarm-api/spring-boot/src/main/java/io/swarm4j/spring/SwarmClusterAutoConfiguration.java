@@ -12,6 +12,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
+import io.swarm4j.store.internal.InUseInThisProcess;
 import io.swarm4j.time.AdjustableTime;
 import io.swarm4j.time.RealTime;
 import java.util.List;
@@ -148,7 +149,7 @@ class SwarmClusterAutoConfiguration {
           refused.faults().stream().anyMatch(each -> each.value().equals(cluster.advertise()));
       throw own ? named("advertise", refused) : refused;
     } catch (SwarmException failed) {
-      if (String.valueOf(failed.getMessage()).contains("in use in this process")) {
+      if (failed instanceof InUseInThisProcess) {
         LoggerFactory.getLogger(SwarmClusterAutoConfiguration.class)
             .warn(
                 "a Consumer<SwarmNodeBuilder> must not call start or restore, because that starts a"

@@ -15,6 +15,11 @@ public interface LastingContainer extends Container {
    */
   CompletionStage<String> defect();
 
+  /** Checks whether the {@link #defect} is that the container was started again after its exit. */
+  default boolean wasStartedAgain() {
+    return false;
+  }
+
   /**
    * Passes whether the container is paused to the listener, at once and after each change. The
    * listener is called on any thread.

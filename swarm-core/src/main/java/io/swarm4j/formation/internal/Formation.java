@@ -2,6 +2,7 @@ package io.swarm4j.formation.internal;
 
 import io.swarm4j.formation.internal.Standing.Activity;
 import io.swarm4j.formation.internal.Standing.Phase;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Backoff;
@@ -154,8 +155,23 @@ public final class Formation {
     /**
      * Reports to the operator why the local member cannot make progress. This is called once for
      * each reason.
+     *
+     * @param expected whether the member merely waits for others, which is normal during a start
      */
-    void delayed(String reason);
+    void delayed(String reason, boolean expected);
+  }
+
+  /** The failure of a step that has to wait for another member. */
+  public static final class MustWaitException extends UnavailableException {
+    private static final long serialVersionUID = 1L;
+
+    public MustWaitException(String message) {
+      super(message);
+    }
+
+    public MustWaitException(String message, Throwable cause) {
+      super(message, cause);
+    }
   }
 
   /**
@@ -391,7 +407,7 @@ public final class Formation {
       List<String> obstacles = survey.obstacles();
       obstacles.stream()
           .filter(each -> !reported.contains(each) && !conflicts.contains(each))
-          .forEach(member::delayed);
+          .forEach(each -> member.delayed(each, each.equals(survey.awaitedMembers())));
       reported = obstacles;
     }
   }
@@ -425,7 +441,8 @@ public final class Formation {
       return;
     }
     if (!failure.equals(before)) {
-      member.delayed(failure);
+      member.delayed(
+          failure, failed != null && Failures.cause(failed) instanceof MustWaitException);
     }
     backingOff = true;
     loop.schedule(backoff.next(), this::restartPolling);

@@ -225,26 +225,9 @@ record Survey(
   List<String> obstacles() {
     List<String> found = new ArrayList<>(conflicts());
     MemberList members = own.members();
-    if (!silent.isEmpty()) {
-      found.add(
-          "waits for "
-              + silent.entrySet().stream()
-                  .map(each -> each.getKey() + " (" + each.getValue() + ")")
-                  .collect(Collectors.joining(", ")));
-    } else if (members.dns() && instances() < members.size()) {
-      found.add(
-          "waits for "
-              + (members.size() - instances())
-              + " more of "
-              + members.size()
-              + " members: "
-              + members.entries().get(0)
-              + " resolves to "
-              + answers.keySet()
-              + (ownAddress() == null
-                  ? MemberList.PUBLISH_HINT
-                  : "; on Kubernetes, check that replicas equals expected, and that a StatefulSet"
-                      + " has podManagementPolicy: Parallel"));
+    String awaited = awaitedMembers();
+    if (awaited != null) {
+      found.add(awaited);
     } else if (ownAddress() == null) {
       found.add(
           "this member is at none of the addresses "
@@ -269,6 +252,31 @@ record Survey(
       found.add(lost);
     }
     return found;
+  }
+
+  /** Describes the members that have yet to answer, or returns null if there are none. */
+  @Nullable String awaitedMembers() {
+    MemberList members = own.members();
+    if (!silent.isEmpty()) {
+      return "waits for "
+          + silent.entrySet().stream()
+              .map(each -> each.getKey() + " (" + each.getValue() + ")")
+              .collect(Collectors.joining(", "));
+    } else if (members.dns() && instances() < members.size()) {
+      return "waits for "
+          + (members.size() - instances())
+          + " more of "
+          + members.size()
+          + " members: "
+          + members.entries().get(0)
+          + " resolves to "
+          + answers.keySet()
+          + (ownAddress() == null
+              ? MemberList.PUBLISH_HINT
+              : "; on Kubernetes, check that replicas equals expected, and that a StatefulSet"
+                  + " has podManagementPolicy: Parallel");
+    }
+    return null;
   }
 
   private @Nullable String lostMajority() {

@@ -6,7 +6,8 @@ import io.swarm4j.model.TaskStatus;
 /**
  * The messages from which nodes of version 0.8.0 read the state of storage, fences and tasks. Such
  * nodes still get and send these texts, and a swarm below feature level {@value #TYPED_LEVEL}
- * stores nothing else. Only this class interprets them. Never reword one.
+ * stores nothing else. The same holds below level 10 for the texts that stand for a {@link
+ * TaskStatus.Mark} or an expired lease. Only this class interprets them. Never reword one.
  */
 public final class FormerTexts {
   /** The first feature level at which the states of storage and fences are stored as data. */
@@ -36,7 +37,15 @@ public final class FormerTexts {
   /** The message of a node that is down and whose lease has expired. */
   public static final String LEASE_EXPIRED = "heartbeat failure: its lease has expired";
 
+  /** The start of the cause of a task that was preempted. */
+  public static final String MADE_ROOM = "made room for ";
+
   private FormerTexts() {}
+
+  /** Checks whether the reason of a status says that the task was preempted. */
+  public static boolean hasMadeRoom(TaskStatus status) {
+    return status.reason() instanceof Reason.Stopped why && why.cause().startsWith(MADE_ROOM);
+  }
 
   /** Checks whether a status in the form of 0.8.0 says that the task waits for its storage. */
   public static boolean awaitsStorage(TaskStatus status) {

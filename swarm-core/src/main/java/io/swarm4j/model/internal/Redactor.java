@@ -327,6 +327,6 @@ public final class Redactor {
     } else if (reason instanceof Reason.Stopped stopped) {
       reason = new Reason.Stopped(change.apply(stopped.cause()));
     }
-    return status.because(reason, change.apply(status.err()));
+    return status.because(reason, change.apply(status.err())).withMarks(status.marks());
   }
 }

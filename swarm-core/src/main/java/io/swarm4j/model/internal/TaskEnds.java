@@ -4,6 +4,9 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.TaskStatus.Mark;
+import java.util.EnumSet;
+import java.util.Set;
 
 /**
  * Distinguishes a task's own failure from the loss of its node. The task's state can be {@code
@@ -46,6 +49,14 @@ public final class TaskEnds {
   public static boolean isStartedAgain(TaskStatus status) {
     return status.state().isTerminal()
         && status.reason() instanceof Reason.NodeLost
-        && FormerTexts.isStartedAgain(status.err());
+        && (status.marks().contains(Mark.STARTED_AGAIN)
+            || FormerTexts.isStartedAgain(status.err()));
+  }
+
+  /** Returns a copy of the status with one more mark. */
+  public static TaskStatus marked(TaskStatus status, Mark mark) {
+    Set<Mark> marks = EnumSet.of(mark);
+    marks.addAll(status.marks());
+    return status.withMarks(marks);
   }
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.store.file;
 
+import io.swarm4j.store.internal.InUseInThisProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -60,7 +61,7 @@ public final class DirectoryLock implements Closeable {
       try {
         own = tryLock(markerChannel) != null;
         if (!own) {
-          throw new StorageException(
+          throw new OwnLockException(
               directory
                   + " is in use in this process already; close the swarm or node that uses it, or"
                   + " use another directory");
@@ -128,6 +129,15 @@ public final class DirectoryLock implements Closeable {
       } finally {
         Files.deleteIfExists(marker);
       }
+    }
+  }
+
+  private static final class OwnLockException extends StorageException
+      implements InUseInThisProcess {
+    private static final long serialVersionUID = 1L;
+
+    OwnLockException(String message) {
+      super(message);
     }
   }
 }

@@ -52,7 +52,12 @@ final class Renumbering {
         String address = moved(Ip.parse(status.address())).toString();
         tx.put(
             node.withStatus(
-                new NodeStatus(status.state(), status.message(), address, status.since())));
+                new NodeStatus(
+                    status.state(),
+                    status.message(),
+                    address,
+                    status.since(),
+                    status.downAfterLease())));
       }
     }
     for (Task task : tx.tasks()) {

@@ -45,6 +45,7 @@ import io.swarm4j.node.internal.pki.SwarmAuthority;
 import io.swarm4j.node.internal.relay.HostDataPlane;
 import io.swarm4j.node.internal.rpc.AuditCalls;
 import io.swarm4j.node.internal.rpc.AuthInterceptor;
+import io.swarm4j.node.internal.rpc.Denial;
 import io.swarm4j.node.internal.rpc.EarlyCalls;
 import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
@@ -773,8 +774,7 @@ public final class ManagerPart implements AutoCloseable {
       Node node = view().node(caller.node());
       if (node == null) {
         return manager.isLeading()
-            ? Status.PERMISSION_DENIED.withDescription(
-                "Permission denied: node " + caller.node() + NodeProtocol.REMOVED)
+            ? Denial.REMOVED.status("Permission denied: node " + caller.node())
             : Status.UNAVAILABLE.withDescription(
                 "this manager does not know the calling node yet; try again");
       }

@@ -16,6 +16,7 @@ import io.swarm4j.model.internal.FormerTexts;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ final class ContainerGuard {
   private final ContainerLifecycle lifecycle;
   private final BooleanSupplier hasLeaseGuard;
   private final CompletableFuture<String> defect = new CompletableFuture<>();
+  private final AtomicBoolean startedAgain = new AtomicBoolean();
   private @Nullable ContainerNote note;
   private boolean paused;
   private Consumer<Boolean> pauses = now -> {};
@@ -57,6 +59,10 @@ final class ContainerGuard {
 
   CompletableFuture<String> defect() {
     return defect;
+  }
+
+  boolean wasStartedAgain() {
+    return startedAgain.get();
   }
 
   synchronized void onPause(Consumer<Boolean> listener) {
@@ -154,6 +160,7 @@ final class ContainerGuard {
           found,
           "was started after its task had ended, and is killed",
           () -> server.common().onEngine().kill(id, "SIGKILL"));
+      startedAgain.compareAndSet(false, !defect.isDone());
       defect.complete(FormerTexts.STARTED_AGAIN);
     } else {
       defect.complete("the container was restarted at the engine");

@@ -559,6 +559,11 @@ final class DockerContainer extends EngineTask
   }
 
   @Override
+  public boolean wasStartedAgain() {
+    return guard.wasStartedAgain();
+  }
+
+  @Override
   public void onPause(Consumer<Boolean> listener) {
     guard.onPause(listener);
   }

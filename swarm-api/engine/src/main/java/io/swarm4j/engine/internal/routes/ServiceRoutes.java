@@ -252,10 +252,9 @@ public final class ServiceRoutes {
     try {
       found = swarm.services().get(reference);
     } catch (NotFoundException missing) {
+      var unused = swarm.view(); // Fails with its own error if the caller's scope is missing.
       // Docker's clients depend on the exact message, so it must have no suggestion.
-      throw String.valueOf(missing.getMessage()).startsWith("service ")
-          ? NotFoundException.of("service", reference)
-          : missing;
+      throw NotFoundException.of("service", reference);
     }
     if (GuestServices.isGuest(found.spec())
         || !Access.matchesReference(reference, found.name(), found.id())) {

@@ -3,6 +3,8 @@ package io.swarm4j.node.internal.membership;
 import io.swarm4j.formation.internal.Standing;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.node.internal.config.HostPort;
+import io.swarm4j.node.internal.rpc.Denial;
+import io.swarm4j.node.internal.rpc.ManagerClient;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Failures;
@@ -28,8 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RivalGroups {
   private static final Logger LOG = LoggerFactory.getLogger(RivalGroups.class);
-  private static final String REFUSAL =
-      "the called manager belongs to another Raft group of this swarm";
 
   /** How long a contact with a rival is reported, and how long a lost leader may take to return. */
   private static final Duration MEMORY = Duration.ofSeconds(30);
@@ -67,12 +67,13 @@ public final class RivalGroups {
       return null;
     }
     record("manager " + caller);
-    return Status.UNAVAILABLE.withDescription(REFUSAL);
+    return Denial.RIVAL_GROUP.status("");
   }
 
   /** Records the manager at an address as a rival if that is why a call has failed. */
   void callFailed(HostPort address, Throwable failure) {
-    if (String.valueOf(Failures.cause(failure).getMessage()).endsWith(REFUSAL)) {
+    if (Failures.cause(failure) instanceof ManagerClient.Refusal refusal
+        && refusal.denial() == Denial.RIVAL_GROUP) {
       record("the manager at " + address);
     }
   }

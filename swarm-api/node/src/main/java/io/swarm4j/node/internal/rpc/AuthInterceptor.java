@@ -305,7 +305,7 @@ public final class AuthInterceptor implements ServerInterceptor {
             method.getBareMethodName(),
             call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
             why.getDescription());
-    call.close(why, new Metadata());
+    call.close(why, Denial.trailersOf(why));
     return new ServerCall.Listener<>() {};
   }
 }

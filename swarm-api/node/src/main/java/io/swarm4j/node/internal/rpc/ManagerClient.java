@@ -336,7 +336,8 @@ public final class ManagerClient implements AutoCloseable {
     return new Refusal(
         Status.fromThrowable(failure),
         trailers == null ? null : trailers.get(NodeProtocol.LEADER),
-        address.toString());
+        address.toString(),
+        Denial.of(Status.fromThrowable(failure), trailers));
   }
 
   /** The failure of a call to one manager, with the gRPC status and any redirect to the leader. */
@@ -346,12 +347,22 @@ public final class ManagerClient implements AutoCloseable {
     private final transient Status status;
     private final @Nullable String leader;
     private final String peer;
+    private final @Nullable Denial denial;
 
     Refusal(Status status, @Nullable String leader, String peer) {
+      this(status, leader, peer, null);
+    }
+
+    private Refusal(Status status, @Nullable String leader, String peer, @Nullable Denial denial) {
       super(peer + ": " + status.getCode() + " " + status.getDescription(), status.getCause());
       this.status = status;
       this.leader = leader;
       this.peer = peer;
+      this.denial = denial;
+    }
+
+    public @Nullable Denial denial() {
+      return denial;
     }
 
     /**

@@ -91,12 +91,6 @@ public final class NodeProtocol {
   public static final Metadata.Key<byte[]> CHECKSUMS =
       Metadata.Key.of("swarm4j-checksums-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
-  /**
-   * The end of the message with which the leader rejects a removed node. Nodes match on this text,
-   * so it must be the same in all versions.
-   */
-  public static final String REMOVED = " was removed from swarm";
-
   private static final String SERVICE = "swarm4j.Node/";
 
   /** Admits a node that has a join token but no certificate yet. */

@@ -58,7 +58,7 @@ final class ReauthorizingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     Status denied = ended ? null : judge.get();
     if (denied != null) {
       ended = true;
-      super.close(denied, new Metadata());
+      super.close(denied, Denial.trailersOf(denied));
     }
     return !ended;
   }

@@ -251,8 +251,7 @@ public final class RemoteManagers implements Managers {
         known.leads(leader);
       }
       if (ended.compareAndSet(false, true)) {
-        if (status.getCode() == Status.Code.PERMISSION_DENIED
-            && String.valueOf(status.getDescription()).endsWith(NodeProtocol.REMOVED)) {
+        if (Denial.of(status, trailers) == Denial.REMOVED) {
           receiver.accept(ToNode.Refused.NO_MEMBER);
         } else if (trailers.containsKey(NodeProtocol.REFUSAL)) {
           refused(String.valueOf(status.getDescription()), trailers);
