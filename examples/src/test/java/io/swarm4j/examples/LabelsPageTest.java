@@ -39,6 +39,8 @@ class LabelsPageTest {
           // Entries of JUnit's reports
           "swarm4j.report",
           "swarm4j.timeline",
+          // An option of networks
+          "swarm4j.config-from",
           // Parameters for Ratis
           "swarm4j.appenders",
           "swarm4j.network",

@@ -27,10 +27,12 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
+import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.time.VirtualTime;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -69,7 +71,7 @@ class LaggingFollowerTest {
           Map.entry(Networks.class, "get holders list usage"),
           Map.entry(Secrets.class, "get list users"),
           Map.entry(Configs.class, "get list users"),
-          Map.entry(Jobs.class, "await next result runs"),
+          Map.entry(Jobs.class, "await next queues requests result runs"),
           Map.entry(Scopes.class, "get list open"),
           Map.entry(Records.class, "find get kind list watch"),
           Map.entry(Rebalance.class, "await last plan"),
@@ -288,6 +290,29 @@ class LaggingFollowerTest {
         s -> s.jobs().cancel("job", lastRun()),
         run);
 
+    Instant later = Instant.parse("2100-01-01T00:00:00Z");
+    Consumer<Swarm> enqueue = s -> s.jobs().enqueue("job", Map.of(), later, "k");
+    Runnable request = () -> enqueue.accept(leader);
+    Runnable waiting = () -> List.of(job, request).forEach(Runnable::run);
+    Runnable due = () -> leader.jobs().rescheduleRequest("job", "k", Instant.EPOCH);
+    row("Jobs.enqueue", job, enqueue, () -> leader.jobs().cancelRequest("job", "k"));
+    row("Jobs.cancelRequest", waiting, s -> s.jobs().cancelRequest("job", "k"), request);
+    row(
+        "Jobs.rescheduleRequest",
+        waiting,
+        s -> s.jobs().rescheduleRequest("job", "k", later.plusSeconds(1)),
+        () -> leader.jobs().rescheduleRequest("job", "k", later));
+    row(
+        "Jobs.discardRequest",
+        waiting,
+        s -> s.jobs().discardRequest("job", firstRequest()),
+        request);
+    row(
+        "Jobs.retryRequest",
+        () -> List.of(waiting, due, cancel).forEach(this::run),
+        s -> s.jobs().retryRequest("job", firstRequest()),
+        cancel);
+
     Runnable rebalanced = () -> leader.rebalance().start();
     row("Rebalance.start", s -> s.rebalance().start(), () -> leader.rebalance().cancel());
     row(
@@ -469,6 +494,13 @@ class LaggingFollowerTest {
     }
   }
 
+  private String firstRequest() {
+    return leader.jobs().requests("job", null, null, 1).stream()
+        .map(JobRequest::id)
+        .findFirst()
+        .orElse("none");
+  }
+
   private void run(Runnable step) {
     step.run();
     time.advance(MOMENT);
@@ -481,7 +513,11 @@ class LaggingFollowerTest {
   private Set<StoreObject> stored() {
     Set<StoreObject> all = new HashSet<>();
     leader.view().objects().forEach(all::add);
-    all.removeIf(object -> object instanceof StoredRecord record && record.isReserved());
+    all.removeIf(
+        object ->
+            object instanceof StoredRecord record
+                && record.isReserved()
+                && !RequestTable.isRequest(record));
     return all;
   }
 
