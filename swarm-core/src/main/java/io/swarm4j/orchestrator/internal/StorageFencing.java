@@ -5,7 +5,6 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.internal.AddressTexts;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.orchestrator.Control;
@@ -209,7 +208,6 @@ public final class StorageFencing implements Reconciler {
       return node.status().address().startsWith("127.") ? "" : node.status().address();
     }
     String host = relay.address().replaceFirst(":[0-9]+$", "").replaceAll("[\\[\\]]", "");
-    return AddressTexts.canonical(
-        node.description().engineLabels().getOrDefault(FenceLabels.ADVERTISED, host));
+    return node.description().engineLabels().getOrDefault(FenceLabels.ADVERTISED, host);
   }
 }
