@@ -7,7 +7,9 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NodeDescription.Plugin;
@@ -248,5 +250,19 @@ class MacvlanTest {
     try (Swarm plain = Swarm.builder().network(false).start()) {
       assertThat(plain.networks().create(LAN).onLan()).isFalse();
     }
+  }
+
+  @Test
+  void aNetworkOnTheLanWithoutARangeGetsAWarning() {
+    NetworkSpec whole =
+        NetworkSpec.overlay("lan")
+            .withDriver("macvlan")
+            .withPools(List.of(NetworkSpec.IpPool.of("192.168.1.0/24")));
+
+    assertThat(
+            NetworkSurroundings.macvlanWarning(
+                    new Network(new NetworkId(1, 1), Meta.NEW, whole, List.of(), 0, true))
+                .orElseThrow())
+        .contains("--ip-range");
   }
 }

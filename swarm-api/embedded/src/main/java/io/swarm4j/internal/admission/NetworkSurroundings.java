@@ -104,9 +104,19 @@ public record NetworkSurroundings(
         supportsMacvlan() && lanObstacle(state.confinedTo(), spec).isEmpty());
   }
 
-  /** Returns a warning if a network has the driver macvlan, but its tasks do not join the LAN. */
+  /**
+   * Returns a warning if a network has the driver macvlan, but its tasks do not join the LAN or
+   * could take the addresses of other machines there.
+   */
   public static Optional<String> macvlanWarning(Network network) {
-    if (network.onLan() || !network.spec().driver().equals(Macvlan.DRIVER)) {
+    if (network.onLan()
+        && network.spec().pools().stream()
+            .anyMatch(pool -> pool.range() == null && pool.subnet().address().isV4())) {
+      return Optional.of(
+          "the macvlan network "
+              + network.name()
+              + " has no range, so its tasks can get addresses that other machines on the LAN use; create it with --ip-range, unless the whole subnet is free");
+    } else if (network.onLan() || !network.spec().driver().equals(Macvlan.DRIVER)) {
       return Optional.empty();
     }
     String obstacle = lanObstacle(network.scope(), network.spec());
