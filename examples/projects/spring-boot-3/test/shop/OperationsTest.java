@@ -145,11 +145,11 @@ class OperationsTest {
     String body = "{\"request\":\"" + first + "\"}";
 
     assertThat(send("", null)).contains("\"waiting\":2", "the worker is paused");
-    String page = send("/charge/requests?state=waiting&limit=1", null);
+    String page = send("/charge?requests=waiting&limit=1", null);
     assertThat(page).contains(first).doesNotContain(second, "q z", "a key", "warning");
     String next = page.replaceAll(".*\"next\":\"([^\"]*).*", "$1");
-    assertThat(send("/charge/requests?after=" + next, null)).contains(second).doesNotContain(first);
-    assertThat(send("/charge/requests?state=lost", null)).startsWith("400").contains("failed");
+    assertThat(send("/charge?requests=all&after=" + next, null)).contains(second).doesNotContain(first);
+    assertThat(send("/charge?requests=lost", null)).startsWith("400").contains("failed");
     assertThat(send("/charge/retry", body)).startsWith("409").contains("needs no retry");
     assertThat(send("/charge/discard", body)).startsWith("200");
     assertThat(send("/charge/discard", body)).startsWith("404");

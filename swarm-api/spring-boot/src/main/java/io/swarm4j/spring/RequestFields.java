@@ -35,7 +35,7 @@ final class RequestFields implements OperationInvokerAdvisor {
           RequestPath.ARGUMENT);
 
   /** The fields that are known only to the operations that take them. */
-  private static final List<String> OF_QUEUES = List.of("request", "state", "after", "limit");
+  private static final List<String> OF_QUEUES = List.of("request", "requests", "after", "limit");
 
   @Override
   public OperationInvoker apply(
@@ -71,7 +71,7 @@ final class RequestFields implements OperationInvokerAdvisor {
         Printable.line(
             "the fields "
                 + unknown
-                + " are unknown and were ignored; the known fields are run, makeUp, parameters and request, and state, after and limit for a list of requests");
+                + " are unknown and were ignored; the known fields are run, makeUp, parameters and request, and requests, after and limit for a list of requests");
     LOG.warn("a request to the endpoint {}: {}", WorkersEndpoint.ID, warning);
     Object response = invoker.invoke(context);
     if (response instanceof WebEndpointResponse<?> web && web.getBody() instanceof Map<?, ?> body) {

@@ -52,26 +52,20 @@ class WorkersEndpoint {
                 swarm.get().jobs().queues().stream().map(json(user)::of).toList()));
   }
 
+  /**
+   * Describes a worker, or lists one page of its enqueued requests, even if the job is no longer
+   * declared. A path of its own for the list would match those of the actions, which a read-only
+   * endpoint answers with 404.
+   */
   @ReadOperation
   public WebEndpointResponse<Map<String, Object>> get(
-      SecurityContext user, @Selector String swarmWorker) {
-    return respond(() -> json(user).of(swarm.get().workers().get(swarmWorker)));
-  }
-
-  /** Lists one page of a job's enqueued requests, even if the job is no longer declared. */
-  @ReadOperation
-  public WebEndpointResponse<Map<String, Object>> requests(
       SecurityContext user,
       @Selector String swarmWorker,
-      @Selector String action,
-      @org.springframework.lang.Nullable String state,
+      @org.springframework.lang.Nullable String requests,
       @org.springframework.lang.Nullable String after,
       @org.springframework.lang.Nullable Integer limit) {
-    if (!action.equals("requests")) {
-      return EndpointResponses.error(
-          405,
-          new IllegalArgumentException(
-              "'" + action + "' cannot be read; read requests, or send an action with POST"));
+    if (requests == null) {
+      return respond(() -> json(user).of(swarm.get().workers().get(swarmWorker)));
     }
     int size = Objects.requireNonNullElse(limit, PAGE);
     return respond(
@@ -82,7 +76,10 @@ class WorkersEndpoint {
                         .get()
                         .jobs()
                         .requests(
-                            swarmWorker, state == null ? null : stateNamed(state), after, size),
+                            swarmWorker,
+                            requests.equalsIgnoreCase("all") ? null : stateNamed(requests),
+                            after,
+                            size),
                     size));
   }
 
@@ -93,7 +90,7 @@ class WorkersEndpoint {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "there is no state '" + name + "'; use running, waiting or failed"));
+                    "there is no state '" + name + "'; use all, running, waiting or failed"));
   }
 
   // Spring Boot 3 recognizes optional parameters only by Spring's own annotation.
