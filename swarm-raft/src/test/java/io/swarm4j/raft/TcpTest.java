@@ -138,6 +138,29 @@ class TcpTest {
         .hasCauseInstanceOf(UnavailableException.class);
   }
 
+  @Test
+  @SuppressWarnings("ThreadPriorityCheck") // The loop waits for another thread.
+  void aLeaderWaitsBetweenItsHeartbeatsToADeadFollower() throws Exception {
+    group.timing(new RaftTiming(Duration.ofSeconds(4), Duration.ofMillis(50)));
+    found("a");
+    group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofHours(1)));
+    for (String id : List.of("b", "c")) {
+      group.start(at(freeAddress(), id));
+      add(id);
+    }
+    Appenders appenders = Appenders.of(group.get("a").log).orElseThrow();
+
+    group.stop("c");
+    long turnsBefore = appenders.turns();
+    long heartbeatsBefore = appenders.heartbeats();
+    while (appenders.heartbeats() < heartbeatsBefore + 6) {
+      Thread.yield();
+    }
+
+    long turns = appenders.turns() - turnsBefore;
+    assertThat(turns).isLessThan(20 * (appenders.heartbeats() - heartbeatsBefore));
+  }
+
   /** Counts a leader's heartbeats to two followers, without those that may be regular ones. */
   private static final class HeartbeatCount {
     private final long began = System.nanoTime();

@@ -114,4 +114,9 @@ public final class Appenders {
   public long heartbeats() {
     return appenders.values().stream().mapToLong(PacedLogAppender::heartbeats).sum();
   }
+
+  /** Returns how often the latest appenders have checked whether a request is due. */
+  public long turns() {
+    return appenders.values().stream().mapToLong(PacedLogAppender::turns).sum();
+  }
 }

@@ -45,6 +45,7 @@ final class PacedLogAppender extends GrpcLogAppender {
   private final Confirmations confirmations;
   private final AwaitForSignal signal = new RetainedSignal();
   private final AtomicLong heartbeats = new AtomicLong();
+  private final AtomicLong turns = new AtomicLong();
   private volatile @Nullable Timestamp expedited;
 
   /** The commit index that the follower knows once it has accepted the requests so far. */
@@ -86,6 +87,10 @@ final class PacedLogAppender extends GrpcLogAppender {
     return heartbeats.get();
   }
 
+  long turns() {
+    return turns.get();
+  }
+
   /** Returns the index of the last committed entry that the follower has stored. */
   private long announceable() {
     return Math.min(getFollower().getMatchIndex(), getRaftLog().getLastCommittedIndex());
@@ -94,6 +99,17 @@ final class PacedLogAppender extends GrpcLogAppender {
   @Override
   public boolean hasAppendEntries() {
     return !(lastRequestWasLarge && hasPendingDataRequests()) && super.hasAppendEntries();
+  }
+
+  /**
+   * Returns how long the appender's thread waits after a turn of its loop. While the stream to the
+   * follower is closed, Ratis would not wait even if no request is due. A new leader would then
+   * spin a core for its dead predecessor, and delay its own first writes.
+   */
+  @Override
+  public long getWaitTimeMs() {
+    turns.incrementAndGet();
+    return hasAppendEntries() ? super.getWaitTimeMs() : getHeartbeatWaitTimeMs();
   }
 
   @Override
