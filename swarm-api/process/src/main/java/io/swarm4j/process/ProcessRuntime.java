@@ -140,13 +140,17 @@ public final class ProcessRuntime implements Runtime {
 
   @Override
   public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
-    return name.isEmpty() && scope != null
-        ? work.call(
-            () -> {
-              LocalFiles.deleteTree(data.volumes(scope));
-              return true;
-            })
-        : new VolumeFolders(data.volumes(scope), work).remove(name);
+    return work.call(
+        () -> {
+          if (name.isEmpty() && scope != null) {
+            LocalFiles.deleteTree(data.volumes(scope));
+            return true;
+          }
+          if (scope == null && extension != null) {
+            extension.deleteVolume(name);
+          }
+          return new VolumeFolders(data.volumes(scope), work).delete(name);
+        });
   }
 
   @Override

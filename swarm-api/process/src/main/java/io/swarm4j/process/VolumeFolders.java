@@ -47,17 +47,19 @@ record VolumeFolders(Path root, BlockingWork work) implements Volumes {
 
   @Override
   public CompletionStage<Boolean> remove(String name) {
-    return work.call(
-        () -> {
-          // Search the existing volumes instead of resolving the name, so that a name such as ".."
-          // cannot act as a path.
-          for (Volume each : read()) {
-            if (each.name().equals(name)) {
-              LocalFiles.deleteTree(each.place());
-              return true;
-            }
-          }
-          return false;
-        });
+    return work.call(() -> delete(name));
+  }
+
+  /** Deletes a volume on the calling thread, and returns whether it existed. */
+  boolean delete(String name) throws IOException {
+    // Search the existing volumes instead of resolving the name, so that a name such as ".." cannot
+    // act as a path.
+    for (Volume each : read()) {
+      if (each.name().equals(name)) {
+        LocalFiles.deleteTree(each.place());
+        return true;
+      }
+    }
+    return false;
   }
 }

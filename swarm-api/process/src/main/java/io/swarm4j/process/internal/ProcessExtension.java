@@ -36,6 +36,9 @@ public interface ProcessExtension extends AutoCloseable {
     return own;
   }
 
+  /** Deletes a volume of the default scope that {@link #volumes} has put into another folder. */
+  default void deleteVolume(String name) throws IOException {}
+
   /**
    * Returns the names of the additional commands that the image provides, for example for health
    * checks.

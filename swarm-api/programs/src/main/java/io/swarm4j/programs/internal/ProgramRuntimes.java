@@ -53,12 +53,8 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   private @Nullable SlotDisks disks;
   private @Nullable Thread agentBuilder;
 
-  /**
-   * The data folder of the first node for which a runtime was created. Services with Docker Compose
-   * semantics store their volumes in this folder, whichever node runs them. They therefore share
-   * volumes as they would on a single machine.
-   */
-  private @Nullable Path first;
+  /** The volumes of Compose projects, in the folder of the first node that got a runtime. */
+  private @Nullable SharedVolumes shared;
 
   ProgramRuntimes(Map<String, ProgramSpec> programs, @Nullable Path directory) {
     this.programs = Netcat.addedTo(programs);
@@ -79,13 +75,19 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
     Path folder = root.resolve("node-" + URLEncoder.encode(node.name(), StandardCharsets.UTF_8));
     return ProcessRuntime.builder(time, folder)
         .images(images())
-        .extension(new OfNode(time, directory == null ? List.of(root) : List.of(), first(folder)))
+        .extension(
+            new OfNode(
+                time, node.name(), directory == null ? List.of(root) : List.of(), shared(folder)))
         .build();
   }
 
-  private synchronized Path first(Path folder) {
-    first = Objects.requireNonNullElse(first, folder.toAbsolutePath());
-    return first;
+  private synchronized SharedVolumes shared(Path nodeFolder) {
+    if (shared == null) {
+      shared =
+          new SharedVolumes(
+              nodeFolder.toAbsolutePath().resolve("volumes"), root().resolve("volume-users"));
+    }
+    return shared;
   }
 
   /** Builds the Java agent while the swarm starts, so that the first Java task need not wait. */
@@ -172,13 +174,15 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   }
 
   private final class OfNode implements ProcessExtension {
+    private final String node;
     private final List<Path> folders;
-    private final Path first;
+    private final SharedVolumes shared;
     private final ProgramHost host;
 
-    OfNode(Time time, List<Path> folders, Path first) {
+    OfNode(Time time, String node, List<Path> folders, SharedVolumes shared) {
+      this.node = node;
       this.folders = folders;
-      this.first = first;
+      this.shared = shared;
       this.host =
           new ProgramHost(time, new Watchdog(), new ShortPaths(), peers, disks(), mountPoints);
     }
@@ -194,15 +198,25 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
 
     @Override
     public TaskExtension extend(TaskContext task, Path folder) throws IOException {
+      if (sharesVolumes(task)) {
+        shared.use(node, task.service().task().container().mounts());
+      }
       String image = ImageNames.normalized(task.service().task().container().image());
       return new ProgramTask(task, Objects.requireNonNull(programs.get(image)), folder, host);
     }
 
     @Override
     public Path volumes(TaskContext task, Path own) {
-      return ComposeProject.includes(task.service()) && task.scope() == null
-          ? first.resolve("volumes")
-          : own;
+      return sharesVolumes(task) ? shared.folder() : own;
+    }
+
+    private static boolean sharesVolumes(TaskContext task) {
+      return ComposeProject.includes(task.service()) && task.scope() == null;
+    }
+
+    @Override
+    public void deleteVolume(String name) throws IOException {
+      shared.delete(node, name);
     }
 
     @Override

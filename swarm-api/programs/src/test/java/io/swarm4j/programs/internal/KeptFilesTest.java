@@ -10,6 +10,8 @@ import io.swarm4j.compose.ComposeOptions.Meaning;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.PendingDeletions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +106,24 @@ class KeptFilesTest {
     }
 
     assertThat(starts()).isEqualTo("work 6 tmp 6 root 6 data 6 anonymous 6 named 6 tmpfs 1 bind 6");
+  }
+
+  @Test
+  void deletingANamedVolumeDeletesItsDataWhicheverNodeIsItsHome() throws IOException {
+    up(ALL_MOUNTS);
+    assertThat(starts()).contains("named 1");
+    swarm.stacks().remove("s");
+    assertThat(swarm.await(view -> view.services().isEmpty(), Peers.LIMIT)).isTrue();
+
+    swarm.volumes().delete("s_named");
+    assertThat(swarm.await(KeptFilesTest::hasNoPendingDeletion, Peers.LIMIT)).isTrue();
+
+    deploy(ALL_MOUNTS);
+    assertThat(starts()).endsWith("named 1 tmpfs 1 bind 2");
+  }
+
+  private static boolean hasNoPendingDeletion(View view) {
+    return view.nodes().stream().allMatch(node -> PendingDeletions.of(view, node.id()).isEmpty());
   }
 
   @Test
