@@ -2,13 +2,17 @@ package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.ComposeProject;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +87,21 @@ class KilledServicesTest {
                             task -> !task.id().equals(first) && task.state() == TaskState.RUNNING),
                 LIMIT))
         .isTrue();
+  }
+
+  @Test
+  void aKillIsRecognizedByItsMarkOrByTheTextThatAnOlderLevelStores() {
+    TaskId first = start(ComposeProject.RESTART_UNSET);
+    ServiceSpec spec = swarm.services().get("db").spec();
+
+    swarm.faults().kill("db");
+
+    assertThat(swarm.await(view -> view.task(first).state().isTerminal(), LIMIT)).isTrue();
+    Task killed = swarm.view().task(first);
+    TaskStatus unmarked = killed.status().withMarks(Set.of());
+    TaskStatus reworded = killed.status().withReason(new Reason.Stopped("other words"));
+    assertThat(ComposeProject.replaces(spec, killed.withStatus(unmarked))).isTrue();
+    assertThat(ComposeProject.replaces(spec, killed.withStatus(reworded))).isTrue();
   }
 
   @Test

@@ -30,7 +30,10 @@ final class FinalStatus {
       String detail = exit.outOfMemory() ? "out of memory" : exit.message();
       String err =
           "task: non-zero exit (" + exit.code() + ")" + (detail.isEmpty() ? "" : ": " + detail);
-      return of(last, now, TaskState.FAILED, "started", err, exit.reason());
+      TaskStatus failed = of(last, now, TaskState.FAILED, "started", err, exit.reason());
+      return TaskEnds.KILLED.equals(exit.reason())
+          ? TaskEnds.marked(failed, TaskStatus.Mark.KILLED_BY_FAULT)
+          : failed;
     }
     return exit.reason() instanceof Reason.StartFailed
         ? of(last, now, TaskState.FAILED, "started", exit.message(), exit.reason())

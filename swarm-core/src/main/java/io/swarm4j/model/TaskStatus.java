@@ -49,7 +49,9 @@ public record TaskStatus(
     /** The task was stopped to make room for a task with a higher priority. */
     PREEMPTED,
     /** The task has ended, and an operator has started its container again. */
-    STARTED_AGAIN
+    STARTED_AGAIN,
+    /** An injected fault has killed the task, whose compose file has no restart policy. */
+    KILLED_BY_FAULT
   }
 
   /**

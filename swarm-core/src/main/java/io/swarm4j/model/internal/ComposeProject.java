@@ -106,7 +106,8 @@ public final class ComposeProject {
     boolean killed =
         (reason instanceof Reason.Exited exit && exit.exitCode() == KILLED)
             || (container != null && Integer.valueOf(KILLED).equals(container.exitCode()));
-    return TaskEnds.KILLED.equals(reason)
+    return ended.status().marks().contains(TaskStatus.Mark.KILLED_BY_FAULT)
+        || FormerTexts.wasKilledByFault(ended.status())
         || (RESTART_KILLED.equals(service.labels().get(LABEL))
             && killed
             && !(reason instanceof Reason.Unhealthy));

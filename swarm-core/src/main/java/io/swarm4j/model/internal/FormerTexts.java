@@ -40,7 +40,15 @@ public final class FormerTexts {
   /** The start of the cause of a task that was preempted. */
   public static final String MADE_ROOM = "made room for ";
 
+  /** The cause of a task without a restart policy that an injected fault has killed. */
+  static final String KILLED_BY_FAULT = "killed by an injected fault";
+
   private FormerTexts() {}
+
+  /** Checks whether the reason of a status says that an injected fault has killed the task. */
+  static boolean wasKilledByFault(TaskStatus status) {
+    return status.reason() instanceof Reason.Stopped why && why.cause().equals(KILLED_BY_FAULT);
+  }
 
   /** Checks whether the reason of a status says that the task was preempted. */
   public static boolean hasMadeRoom(TaskStatus status) {

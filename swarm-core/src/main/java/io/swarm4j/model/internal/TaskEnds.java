@@ -21,7 +21,7 @@ public final class TaskEnds {
    * The reason of a task that an injected fault has killed, if its compose file has no restart
    * policy.
    */
-  public static final Reason KILLED = new Reason.Stopped("killed by an injected fault");
+  public static final Reason KILLED = new Reason.Stopped(FormerTexts.KILLED_BY_FAULT);
 
   private TaskEnds() {}
 
