@@ -182,6 +182,20 @@ class ComposeAsContainersTest {
   }
 
   @Test
+  void healingWaitsUntilTheManagersKnowOfAKillOnADeadNode() {
+    Task killed = running("shop_store");
+    faults.kill(swarm.nodes().get(killed.nodeId().toString()).hostname());
+    faults.kill("store");
+
+    faults.heal();
+
+    assertThat(swarm.services().tasks("shop_store"))
+        .noneMatch(task -> task.id().equals(killed.id()) && task.state() == TaskState.RUNNING);
+    awaitStack();
+    assertThat(in("echo", get("store", 80))).isEqualTo("built");
+  }
+
+  @Test
   void aKilledContainerKeepsItsFilesUntilItLosesItsDisk() {
     String files = "/layer /anonymous/file /data/file";
     in("store", "touch " + files);

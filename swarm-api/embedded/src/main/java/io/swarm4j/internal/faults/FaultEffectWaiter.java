@@ -23,7 +23,7 @@ record FaultEffectWaiter(Rules rules, LocalTasks tasks, NodePower power, List<St
 
   /**
    * Waits until the managers' state of the selected nodes is up to date. Each node must be ready,
-   * and no task that has disappeared from the node may still be listed as running. Nodes that
+   * and no task that was killed or has disappeared may still be listed as running. Nodes that
    * cannot report to the managers are skipped.
    *
    * @param names selects the nodes by host name
@@ -40,8 +40,12 @@ record FaultEffectWaiter(Rules rules, LocalTasks tasks, NodePower power, List<St
     return node.status().state() == Node.NodeState.READY
         && view.tasksOn(node.id()).stream()
             .filter(task -> task.state() == TaskState.RUNNING)
-            .map(Task::id)
-            .allMatch(id -> tasks.get(id) != null);
+            .allMatch(this::isUpToDate);
+  }
+
+  private boolean isUpToDate(Task running) {
+    return (!tasks.isKilled(running.id()) || running.status().isStopping())
+        && tasks.get(running.id()) != null;
   }
 
   /**

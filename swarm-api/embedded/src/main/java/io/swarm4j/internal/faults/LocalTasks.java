@@ -44,6 +44,7 @@ final class LocalTasks {
 
   private final Set<TaskId> covered = ConcurrentHashMap.newKeySet();
 
+  private final Set<TaskId> killed = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> foreign = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> relayed = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> resolving = ConcurrentHashMap.newKeySet();
@@ -89,7 +90,7 @@ final class LocalTasks {
   private void ended(LocalTask task) {
     onEnd.forEach(listener -> listener.accept(task));
     if (live.remove(task.id(), task)) {
-      List.of(covered, foreign, relayed, resolving).forEach(set -> set.remove(task.id()));
+      List.of(covered, killed, foreign, relayed, resolving).forEach(set -> set.remove(task.id()));
       destinations.remove(task.id());
       disks.remove(task.id());
     }
@@ -105,6 +106,20 @@ final class LocalTasks {
 
   @Nullable LocalTask get(TaskId id) {
     return live.get(id);
+  }
+
+  /** Records that a fault has killed a task, whose runtime may report the exit only later. */
+  void markKilled(TaskId id) {
+    live.computeIfPresent(
+        id,
+        (same, task) -> {
+          killed.add(id);
+          return task;
+        });
+  }
+
+  boolean isKilled(TaskId id) {
+    return killed.contains(id);
   }
 
   /** Makes {@link #at} find a container by the addresses that its engine has assigned. */

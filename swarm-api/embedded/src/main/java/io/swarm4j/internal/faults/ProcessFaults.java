@@ -97,6 +97,7 @@ final class ProcessFaults {
       outages.markKilled(withoutPolicy, false);
       throw refused;
     }
+    victims.forEach(victim -> tasks.markKilled(victim.id()));
     active.release(victims);
   }
 
