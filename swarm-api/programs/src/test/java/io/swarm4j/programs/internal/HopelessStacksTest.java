@@ -58,7 +58,7 @@ class HopelessStacksTest {
       System.out.println(outcome);
 
       assertThat(outcome.toString())
-          .contains("add a stand-in, or leave the service out")
+          .contains("add a stand-in, or leave the service out", "standIns(stack)")
           .contains(
               "no such image: console",
               "gone into the background",
