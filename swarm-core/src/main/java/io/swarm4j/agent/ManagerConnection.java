@@ -79,12 +79,12 @@ final class ManagerConnection {
   private final Managers managers;
   private final Fencing fencing;
   private final Listener listener;
+  private final LeaderTerm latestTerm = new LeaderTerm();
   private final MonotonicTime origin;
   private final Instant originStamp;
   private Managers.@Nullable Link link;
   private long connection;
   private volatile long session = -1;
-  private long latestTerm;
   private long expectedSequence;
   private int unansweredBeats;
   private MonotonicTime firstUnansweredAt;
@@ -242,7 +242,7 @@ final class ManagerConnection {
     notifiedOfElections = true;
     // The node's own manager announces its term again when it is ready to lead.
     boolean sought = term < soughtTerm || (term == soughtTerm && link != null);
-    if (recovered && !closed && term > latestTerm && !sought) {
+    if (recovered && !closed && term > latestTerm.get() && !sought) {
       soughtTerm = term;
       retry.cancel();
       backoff.reset();
@@ -421,18 +421,20 @@ final class ManagerConnection {
   }
 
   private void registered(ToNode.Registered registered) {
-    if (registered.term() < latestTerm) {
-      // Drops the connection, because this leader has been deposed and may not know that its
-      // successor has moved this node's tasks.
+    long formerTerm = latestTerm.get();
+    if (!latestTerm.accept(registered, firstUnansweredAt, MonotonicTime.now(loop))) {
       lost(
           connection,
           "the manager leads in term "
               + registered.term()
               + ", but the node has already seen a leader of term "
-              + latestTerm);
+              + formerTerm);
       return;
     }
-    latestTerm = registered.term();
+    if (registered.term() < formerTerm) {
+      LOG.info("node {} now follows the leader of a restored or recovered swarm", node);
+      soughtTerm = 0;
+    }
     fencing.renew(
         NodeTiming.of(registered.failover(), registered.heartbeat()),
         firstUnansweredAt,

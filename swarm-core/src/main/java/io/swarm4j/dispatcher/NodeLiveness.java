@@ -127,7 +127,8 @@ final class NodeLiveness {
         NodeTimeout.until(loop, () -> deadline(session), this::period, () -> expire(session));
     silence.renew(session.node, timing());
     session.send(
-        new ToNode.Registered(session.id, nextBeat(), store.term(), failover(), unconfirmed()));
+        new ToNode.Registered(
+            session.id, nextBeat(), store.term(), failover(), store.unconfirmedFor()));
   }
 
   void answer(Session session, ToManager.Heartbeat beat) {

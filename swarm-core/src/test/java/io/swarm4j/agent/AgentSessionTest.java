@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AgentSessionTest {
   private final FakeManager manager = new FakeManager().start();
@@ -177,8 +178,10 @@ class AgentSessionTest {
     assertThat(manager.registrations()).isEqualTo(1);
   }
 
-  @Test
-  void aManagerOfAnEarlierTermIsNotListenedTo() {
+  /** A leader of an earlier version does not report when a majority last confirmed it. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aManagerOfAnEarlierTermIsNotListenedTo(boolean reportsConfirmation) {
     manager.term = 7;
     manager.agent.disconnect();
     manager.passSeconds(1);
@@ -187,13 +190,34 @@ class AgentSessionTest {
 
     manager.term = 6;
     manager.agent.disconnect();
-    manager.passSeconds(10);
+    for (int second = 1; second <= 10; second++) {
+      manager.unconfirmed = reportsConfirmation ? Duration.ofSeconds(second) : null;
+      manager.passSeconds(1);
+    }
     assertThat(manager.registrations()).isGreaterThan(3);
     manager.assign(true);
     assertThat(manager.runtime.running()).containsExactly(task.task().id());
 
     manager.term = 8;
     manager.passSeconds(20);
+    manager.assign(true);
+    assertThat(manager.runtime.running()).isEmpty();
+  }
+
+  @Test
+  void aLeaderOfAnEarlierTermIsAcceptedIfAMajorityStillConfirmsIt() {
+    manager.term = 7;
+    manager.agent.disconnect();
+    manager.passSeconds(1);
+    manager.assign(true, manager.newTask());
+
+    manager.term = 2;
+    manager.agent.disconnect();
+    manager.passSeconds(1);
+    manager.assign(true);
+    assertThat(manager.runtime.running()).as("the first answers prove nothing").hasSize(1);
+
+    manager.passSeconds(10);
     manager.assign(true);
     assertThat(manager.runtime.running()).isEmpty();
   }

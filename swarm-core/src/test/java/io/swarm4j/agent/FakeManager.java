@@ -65,7 +65,7 @@ final class FakeManager implements Managers {
   /** The swarm's failover time, or null if it has none. */
   @Nullable Duration failover;
 
-  Duration unconfirmed = Duration.ZERO;
+  @Nullable Duration unconfirmed = Duration.ZERO;
 
   /** The period over which nodes should spread their reconnection. */
   @Nullable Duration spread;

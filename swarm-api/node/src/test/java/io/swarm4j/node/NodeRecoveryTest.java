@@ -266,6 +266,35 @@ class NodeRecoveryTest {
         .isEqualTo(TestNodes.idle("web", 0).mode());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"restore", "force"})
+  void aRunningWorkerThatHasSeenLaterTermsFollowsTheRecoveredSwarm(String way) {
+    SwarmNode manager = nodes.manager();
+    String address = manager.address();
+    nodes.worker(manager, "w1");
+    manager.swarm().services().create(TestNodes.idle("web", 0).withConstraint("node.hostname==w1"));
+    for (int replicas = 1; replicas <= 3; replicas++) {
+      manager.close();
+      manager = nodes.own(nodes.builder("m1").listen(address).start());
+      manager.swarm().services().scale("web", replicas);
+      manager.swarm().services().awaitConverged("web", TestNodes.LIMIT);
+    }
+    Path file = root.resolve("backup");
+    String key = manager.backup(file);
+    manager.close();
+
+    SwarmNodeBuilder builder = nodes.builder(way.equals("restore") ? "n1" : "m1").listen(address);
+    SwarmNode recovered =
+        nodes.own(
+            way.equals("restore")
+                ? builder.restore(file, key)
+                : builder.forceNewCluster(builder.planRecovery()));
+    recovered.swarm().services().scale("web", 4);
+
+    assertThat(recovered.swarm().services().await("web", TestNodes.LIMIT))
+        .isInstanceOf(Convergence.Converged.class);
+  }
+
   @Test
   void aStoppedManagersStateIsBackedUp() {
     SwarmNode first = nodes.manager();

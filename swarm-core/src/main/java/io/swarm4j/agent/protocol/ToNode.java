@@ -21,7 +21,8 @@ public sealed interface ToNode {
    *
    * @param session the id of the session, which all later messages carry
    * @param heartbeat the time until the first heartbeat is due
-   * @param term the leader's term. A node that has already seen a later term rejects the session
+   * @param term the leader's term. A node that has already seen a later term rejects the session,
+   *     unless a majority has confirmed this leader since, as after a restore
    * @param failover the swarm's failover time, from which the node derives its lease, or null if
    *     the swarm has none
    * @param unconfirmed how long ago a majority last confirmed the leader. The node shortens its
