@@ -51,6 +51,7 @@ final class SimulatedConsensus {
   private final ArrayDeque<Proposal> inFlight = new ArrayDeque<>();
   private final CommittedItems items = new CommittedItems();
   private long term;
+  private int restores;
   private @Nullable SimulatedLog leader;
   private Timer election = Timer.NONE;
   private boolean electionPlanned;
@@ -198,10 +199,13 @@ final class SimulatedConsensus {
 
   /**
    * Replaces the contents of every voter's disk with the given state. No manager may be running.
+   * The terms begin again, as in the new Raft group of a real restore.
    */
   void restore(View state) {
     leader = null;
     inFlight.clear();
+    restores++;
+    term = 1;
     items.restore(state, term);
     for (Voter voter : voters.all()) {
       voter.log = null;
@@ -348,7 +352,14 @@ final class SimulatedConsensus {
   }
 
   private void appendLater(LogEntry entry) {
-    loop.schedule(chance.between(Duration.ZERO, MAX_DELAY_OF_STALE), () -> append(entry));
+    int group = restores;
+    loop.schedule(
+        chance.between(Duration.ZERO, MAX_DELAY_OF_STALE),
+        () -> {
+          if (group == restores) {
+            append(entry);
+          }
+        });
   }
 
   /**
