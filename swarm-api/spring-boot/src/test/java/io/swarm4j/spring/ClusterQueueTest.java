@@ -174,6 +174,8 @@ class ClusterQueueTest {
     for (int index = 0; index < 3; index++) {
       start(index, 2);
     }
+    // The leases of the killed members expire only 30 s after this election.
+    ask(0, "leader");
 
     assertThat(ask(0, "drain")).isEqualTo("true");
     List<String[]> attempts =
