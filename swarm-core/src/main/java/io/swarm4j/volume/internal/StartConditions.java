@@ -11,6 +11,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.ComposeProject;
@@ -108,11 +109,7 @@ final class StartConditions {
     return lost ? List.of() : copies.stream().map(Volume::home).sorted().toList();
   }
 
-  /**
-   * Returns the stopping tasks of other services from which a task takes a volume over. A service
-   * that goes on using the volume shares it on purpose, and so does a slot that has already run on
-   * it.
-   */
+  /** Returns the stopping tasks on a task's node from which the task takes a volume over. */
   private static List<TaskId> formerWriters(State state, Task task, VolumeName name) {
     if (name.spec().effectiveUpdate().order() == UpdateOrder.START_FIRST) {
       return List.of();
@@ -123,20 +120,36 @@ final class StartConditions {
                 !other.isDesiredAlive()
                     && other.holdsNode()
                     && other.scope().equals(task.scope())
-                    && !other.serviceId().equals(task.serviceId()))
-        .filter(other -> writes(other, state.specOf(other), name) && hasLeft(state, other, name))
+                    && writes(other, state.specOf(other), name))
         .filter(
             other ->
-                state.tasksIn(task.serviceId(), task.slot()).stream()
-                    .noneMatch(
-                        earlier ->
-                            earlier.status().container() != null
-                                && writes(earlier, state.specOf(earlier), name)))
+                other.serviceId().equals(task.serviceId())
+                    ? succeeds(task, other)
+                    : hasLeft(state, other, name) && !hasRunOn(state, task, name))
         .map(Task::id)
         .sorted()
         .toList();
   }
 
+  /**
+   * Checks whether a task is ordered to run in the slot of another one. The orchestrator usually
+   * awaits the former task first, but not if that task's node was down or its slot was removed. A
+   * task that is only ordered to get ready may be prepared in the meantime.
+   */
+  private static boolean succeeds(Task task, Task former) {
+    return task.slot().equals(former.slot()) && task.desiredState().isAfter(TaskState.READY);
+  }
+
+  /** Checks whether a task's slot has already written to a volume, and so shares it on purpose. */
+  private static boolean hasRunOn(State state, Task task, VolumeName name) {
+    return state.tasksIn(task.serviceId(), task.slot()).stream()
+        .anyMatch(
+            earlier ->
+                earlier.status().container() != null
+                    && writes(earlier, state.specOf(earlier), name));
+  }
+
+  /** Checks whether a writer's service has given a volume up, instead of sharing it on purpose. */
   private static boolean hasLeft(State state, Task writer, VolumeName name) {
     Service service = state.service(writer.serviceId());
     return service == null
