@@ -94,11 +94,12 @@ final class VolumeKeeper implements Reconciler {
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
     boolean homesChanged = false;
+    Set<TaskId> started = services.isEmpty() ? Set.of() : started(changes);
     for (Change change : changes) {
       JoinOrder.follow(tx, change);
       if (change.latest() instanceof Task task) {
         if (!services.isEmpty() && services.contains(task.serviceId())) {
-          taskChanged(tx, (Task) change.before(), task);
+          taskChanged(tx, (Task) change.before(), task, started);
         }
       } else if (change.latest() instanceof Service service) {
         if (change.after() == null) {
@@ -177,7 +178,34 @@ final class VolumeKeeper implements Reconciler {
     }
   }
 
-  private void taskChanged(Transaction tx, @Nullable Task before, Task task) {
+  /** Returns the tasks with local volumes whose start is among the given changes. */
+  private Set<TaskId> started(List<Change> changes) {
+    Set<TaskId> started = new HashSet<>();
+    for (Change change : changes) {
+      if (change.after() instanceof Task task
+          && services.contains(task.serviceId())
+          && VolumeClaims.hasStarted(task)
+          && !(change.before() instanceof Task before && VolumeClaims.hasStarted(before))) {
+        started.add(task.id());
+      }
+    }
+    return started;
+  }
+
+  /**
+   * Checks whether a newer task of the slot has just started. Only that task's own change may move
+   * the slot's volumes, because it also records any data that the task has left behind.
+   */
+  private static boolean isSuperseded(Transaction tx, Task task, Set<TaskId> started) {
+    return tx.tasksIn(task.serviceId(), task.slot()).stream()
+        .anyMatch(
+            other ->
+                other.generation() > task.generation()
+                    && started.contains(other.id())
+                    && VolumeClaims.isActive(other));
+  }
+
+  private void taskChanged(Transaction tx, @Nullable Task before, Task task, Set<TaskId> started) {
     noteWaiting(task);
     if (!task.isDesiredAlive() && task.nodeId() != null) {
       adoptFromIfDown(tx, tx.node(task.nodeId()));
@@ -187,7 +215,8 @@ final class VolumeKeeper implements Reconciler {
             && (before == null || !LabelledVolumes.areReported(before));
     if (VolumeCatalog.isStored(tx)
         && (checked || VolumeClaims.hasStarted(task))
-        && tx.task(task.id()) != null) {
+        && tx.task(task.id()) != null
+        && !isSuperseded(tx, task, started)) {
       boolean isNews = checked || before == null || !VolumeClaims.hasStarted(before);
       VolumeClaims.follow(tx, task.serviceId(), task.slot(), isNews ? task : null);
     }

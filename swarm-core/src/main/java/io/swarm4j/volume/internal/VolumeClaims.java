@@ -175,7 +175,8 @@ public final class VolumeClaims {
     };
   }
 
-  private static boolean isActive(Task task) {
+  /** Returns whether the task has started, has not ended, and has not been ordered to stop. */
+  public static boolean isActive(Task task) {
     return task.isDesiredAlive() && hasStarted(task) && !task.state().isTerminal();
   }
 
