@@ -54,8 +54,8 @@ public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
   /**
-   * The maximum time for which new tasks with local volumes wait for the removal of an old
-   * container that may still write to a volume.
+   * The longest stop grace period of a withdrawn task that may still write to a local volume. New
+   * tasks with local volumes wait at most as long again for the removal of its container.
    */
   private static final Duration MAX_WAIT_FOR_WRITER = Duration.ofMinutes(1);
 
@@ -377,6 +377,16 @@ public final class Agent implements AutoCloseable {
     }
 
     @Override
+    public boolean keepsLocalData() {
+      return runs.values().stream().anyMatch(run -> run.isLive() && run.keepsLocalData());
+    }
+
+    @Override
+    public boolean isRemovingWriter() {
+      return unknownWriters > 0;
+    }
+
+    @Override
     public void opened(long session, Managers.Link link) {
       expelled = false;
       streams = new TaskStreams(loop, session, Agent.this::container, meter, link::send);
@@ -498,12 +508,15 @@ public final class Agent implements AutoCloseable {
     if (run != null) {
       fencing.release(run);
       boolean mayWrite = run.mayWriteLocalData();
-      CompletionStage<?> removed = run.remove();
+      // A writer needs time to save its data, but a fenced task must not outlive its lease.
+      Duration grace =
+          mayWrite && run.mayClaimStorage() ? run.graceWithin(MAX_WAIT_FOR_WRITER) : Duration.ZERO;
+      CompletionStage<?> removed = run.remove(grace);
       if (mayWrite) {
-        holdBackWritersUntil(removed);
+        holdBackWritersUntil(removed, grace.plus(MAX_WAIT_FOR_WRITER));
       }
       if (run.mayClaimStorage() && (unreported || !run.isOver() || !run.isAssigned())) {
-        reportEnd(run);
+        reportEnd(run, grace);
       }
     }
   }
@@ -512,11 +525,11 @@ public final class Agent implements AutoCloseable {
    * Reports the end of a task that the leader has withdrawn. The leader may have deleted the task
    * while this node was down, and then keeps its claim on storage until this report.
    */
-  private void reportEnd(TaskRun run) {
+  private void reportEnd(TaskRun run, Duration grace) {
     Container container = run.container();
     withdrawnWriters.add(run.id());
     CompletionStage<Void> stopped =
-        container == null ? CompletableFuture.completedFuture(null) : container.stop(Duration.ZERO);
+        container == null ? CompletableFuture.completedFuture(null) : container.stop(grace);
     stopped.thenRunAsync(
         () -> {
           withdrawnWriters.remove(run.id());
@@ -528,16 +541,16 @@ public final class Agent implements AutoCloseable {
 
   /**
    * Delays the start of all tasks with local volumes until an old container has been removed, or
-   * until {@link #MAX_WAIT_FOR_WRITER} has passed.
+   * until {@code longest} has passed.
    *
    * <p>After a backup was restored or this machine has rejoined the swarm, the leader may not know
    * a task that still writes to a volume on this node. The leader then cannot make that task's
    * replacement wait, so the agent does.
    */
-  private void holdBackWritersUntil(CompletionStage<?> removed) {
+  private void holdBackWritersUntil(CompletionStage<?> removed, Duration longest) {
     unknownWriters++;
     CompletableFuture<Boolean> over = new CompletableFuture<>();
-    Timer limit = loop.schedule(MAX_WAIT_FOR_WRITER, () -> over.complete(false));
+    Timer limit = loop.schedule(longest, () -> over.complete(false));
     removed.whenComplete((done, failure) -> over.complete(true));
     var unused =
         over.thenRunAsync(

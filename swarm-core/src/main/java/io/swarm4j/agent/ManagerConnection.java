@@ -49,6 +49,12 @@ final class ManagerConnection {
     /** Returns the reports on fenced tasks for a {@link ToManager.Unfit} message. */
     List<ToManager.TaskReport> fencedTasks();
 
+    /** Checks whether a live task of the node mounts a local volume. */
+    boolean keepsLocalData();
+
+    /** Checks whether a task that the leader has withdrawn may still write to a local volume. */
+    boolean isRemovingWriter();
+
     /** Called when the leader has opened a session. */
     void opened(long session, Managers.Link link);
 
@@ -253,15 +259,17 @@ final class ManagerConnection {
 
   /**
    * Searches for another leader until the current link is answered or closed. Waiting for the
-   * link's timeout could take the rest of the lease. Nodes without a fenced task can afford that
-   * wait, and do not add to the load of an election.
+   * link's timeout could take the rest of the lease. The node's fenced tasks would then stop, and
+   * in a swarm with a failover time, its other tasks could be moved away from their data. All other
+   * nodes accept that wait, and do not add to the load of an election.
    */
   private void planSearch() {
     search.cancel();
     if (link instanceof ReplicatedLink silent
         && silent.hasOtherManagers()
         && !notifiedOfElections
-        && fencing.holdsLeases()) {
+        && (fencing.holdsLeases()
+            || (fencing.timing().hasFailoverTime() && listener.keepsLocalData()))) {
       search =
           loop.schedule(
               fencing.timing().heartbeat().dividedBy(SEARCHES_PER_BEAT),
@@ -360,7 +368,9 @@ final class ManagerConnection {
       search.cancel();
       unansweredBeats = 0;
       backoff.spreadOver(heard.spread());
-      deleter.handle(heard.deletions());
+      if (!listener.isRemovingWriter()) { // The leader repeats its orders.
+        deleter.handle(heard.deletions());
+      }
       volumes.confirm();
       if (heard.answersImages()) {
         runtime.releaseImages(

@@ -548,6 +548,18 @@ final class TaskRun {
         });
   }
 
+  /** Abandons the task, stops it within a grace period, and then removes its container. */
+  CompletionStage<?> remove(Duration grace) {
+    if (container == null || grace.isZero()) {
+      return remove();
+    }
+    abandon();
+    return container
+        .stop(grace)
+        .handleAsync((stopped, failure) -> remove(), loop)
+        .thenCompose(removal -> removal);
+  }
+
   /** Abandons the task and removes its container with all of its resources. */
   CompletionStage<?> remove() {
     abandon();

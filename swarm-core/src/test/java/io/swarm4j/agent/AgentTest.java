@@ -3,13 +3,16 @@ package io.swarm4j.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.testing.Feature;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AgentTest {
@@ -41,6 +44,25 @@ class AgentTest {
 
     manager.assign(false, task);
     assertThat(manager.state(task)).isEqualTo(TaskState.RUNNING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false, 1", "true, true, 0", "false, false, 0"})
+  void aWithdrawnTaskGetsItsGracePeriodOnlyIfItHasLocalDataAndNoFence(
+      boolean volume, boolean fenced, int stopping) {
+    ServiceSpec spec = ServiceSpec.of("db", "db");
+    spec = volume ? spec.withVolume("data", "/data") : spec;
+    spec = fenced ? spec.withDisconnect(new DisconnectPolicy.Fence(Duration.ofMinutes(1))) : spec;
+    Assignment task = manager.newTask(spec);
+    manager.runtime.stopTakes = Duration.ofSeconds(5);
+    manager.assign(true, task);
+    assertThat(manager.runtime.running()).hasSize(1);
+
+    manager.remove(task.task().id());
+
+    assertThat(manager.runtime.running()).hasSize(stopping);
+    manager.passSeconds(5);
+    assertThat(manager.runtime.running()).isEmpty();
   }
 
   @Test

@@ -40,6 +40,22 @@ class BusyLeaderTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
+  void aNodeWithLocalDataSearchesForTheLeaderIfTheSwarmHasAFailoverTime(
+      boolean failover, boolean volume, boolean searches) {
+    manager.hasOtherManagers = true;
+    manager.failover = failover ? Duration.ofSeconds(5) : null;
+    ServiceSpec db = ServiceSpec.of("db", "db");
+    manager.start().assign(true, manager.newTask(volume ? db.withVolume("data", "/data") : db));
+    manager.answers = false;
+
+    manager.agent.disconnect();
+    manager.passSeconds(1);
+
+    assertThat(manager.searches > 0).isEqualTo(searches);
+  }
+
+  @ParameterizedTest
   @CsvSource({"PLAIN, 6, 1", "PLAIN, 1, 0", "FENCED, 6, 0", "FAILOVER, 6, 0"})
   void onlyANodeWithoutLeasesRetriesALeaderThatHasKeptItQueued(
       Kind kind, int seconds, int retries) {

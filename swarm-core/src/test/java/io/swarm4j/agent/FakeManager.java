@@ -50,6 +50,11 @@ final class FakeManager implements Managers {
 
   int busyRetries;
 
+  boolean hasOtherManagers;
+
+  /** How often the agent has asked the other managers for the leader. */
+  int searches;
+
   /** Closes the most recent connection. */
   Runnable hangUp = () -> {};
 
@@ -115,7 +120,12 @@ final class FakeManager implements Managers {
     return new ReplicatedLink() {
       @Override
       public boolean hasOtherManagers() {
-        return false;
+        return hasOtherManagers;
+      }
+
+      @Override
+      public void seekOtherLeader() {
+        searches++;
       }
 
       @Override
