@@ -5,7 +5,6 @@ import io.swarm4j.Swarm;
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import java.time.Duration;
@@ -32,6 +31,7 @@ final class ConfirmedRows {
     BACKUP_WITHOUT_DATA,
     UNREPORTED_LOSS,
     SECOND_WRITER,
+    KILLED_WRITER,
     NEEDLESS_WAIT
   }
 
@@ -80,8 +80,7 @@ final class ConfirmedRows {
   }
 
   private void starting(String machine, SimulatedContainer task) {
-    ServiceId id = task.context().task().serviceId();
-    Service service = sim.cluster().view().service(id);
+    Service service = sim.cluster().view().service(task.context().task().serviceId());
     if (service == null) {
       return;
     }
@@ -107,14 +106,27 @@ final class ConfirmedRows {
         rows.replaceAll(
             row -> expected.contains(row) ? new Row(row.id, row.volume, row.slot, machine) : row);
         if (running(machine).stream()
-            .anyMatch(
-                other ->
-                    !other.context().task().serviceId().equals(id)
-                        && mounts(other).contains(mount))) {
+            .anyMatch(other -> mounts(other).contains(mount) && !mayShare(task, other))) {
           found(Flaw.SECOND_WRITER, what);
         }
+        // Each simulated writer stops within its grace period, so only a kill makes it fail.
+        task.exit()
+            .thenAccept(
+                exit -> {
+                  if (exit.code() != 0) {
+                    found(Flaw.KILLED_WRITER, what);
+                  }
+                });
       }
     }
+  }
+
+  /** Checks whether two containers are the same one, or different replicas of one service. */
+  private static boolean mayShare(SimulatedContainer one, SimulatedContainer other) {
+    Task first = one.context().task();
+    Task second = other.context().task();
+    return first.id().equals(second.id())
+        || (first.serviceId().equals(second.serviceId()) && !first.slot().equals(second.slot()));
   }
 
   /** Lets each task that serves clients confirm a row, and checks that losses are reported. */

@@ -41,6 +41,7 @@ final class DatabaseOperations implements AutoCloseable {
   private final ScopeId scopeId;
   private final String data;
   private final boolean mayPrefer;
+  private final boolean hasPartitions;
   private final Map<String, Map<Held, Set<Integer>>> unmounted = new TreeMap<>();
   private View backup;
 
@@ -64,6 +65,7 @@ final class DatabaseOperations implements AutoCloseable {
     scopeId = tenant ? sim.swarm().scopes().get("acme").id() : null;
     data = any(List.of("data", "data-{{.Task.Slot}}"));
     mayPrefer = chance.withProbability(0.4);
+    hasPartitions = seed % 2 == 0;
     needsDecision = mayPrefer;
     rows = new ConfirmedRows(sim, scope);
   }
@@ -101,7 +103,7 @@ final class DatabaseOperations implements AutoCloseable {
 
   private void step(int number) {
     String node = any(WORKERS);
-    switch (chance.nextInt(18)) {
+    switch (chance.nextInt(hasPartitions ? 20 : 18)) {
       case 0, 1 -> scope.services().scale(database(), chance.nextInt(4));
       case 2, 3 -> {
         remove(database());
@@ -121,6 +123,7 @@ final class DatabaseOperations implements AutoCloseable {
       case 14 -> whileAsleep(() -> move(node));
       case 15 -> whileAsleep(this::giveUp);
       case 16 -> restore();
+      case 18, 19 -> partition(node);
       default -> cluster.deposeLeader();
     }
     if (number == 0 || chance.withProbability(0.1)) {
@@ -199,6 +202,14 @@ final class DatabaseOperations implements AutoCloseable {
   private void activate(String node) {
     cluster.powerOn(node);
     sim.swarm().nodes().availability(node, Node.Availability.ACTIVE);
+  }
+
+  /** Separates a worker from the manager until the worker is down, while its tasks keep running. */
+  private void partition(String node) {
+    cluster.note(node + " is separated from the manager");
+    cluster.network().partition(List.of(node), List.of("m1"));
+    pass(40);
+    cluster.network().heal();
   }
 
   private Map<Held, Set<Integer>> disk(String node) {

@@ -442,6 +442,53 @@ class VolumeDataTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"partition", "partition and update", "scale", "update", "restore"})
+  void aSlotsFormerTaskStopsGracefullyBeforeTheNextOneStarts(String cause) {
+    ConfirmedRows rows = new ConfirmedRows(sim, acme);
+    createOn("w1", DB);
+    rows.tick();
+    View backup = cluster.view();
+    if (cause.startsWith("partition")) {
+      cluster.network().partition(List.of("w1"), List.of("m1"));
+      settle();
+    }
+    if (cause.equals("scale")) {
+      acme.services().scale("db", 0);
+      sim.pass(Duration.ofSeconds(1));
+      acme.services().scale("db", 1);
+    } else if (!cause.equals("partition")) {
+      acme.services().update("db", spec -> spec.withImage("db:2"));
+    }
+    cluster.network().heal();
+    settle();
+    if (cause.equals("restore")) {
+      restore(backup);
+    }
+
+    assertThat(rows.flaws).isEmpty();
+    assertThat(rows.startsOnData).isPositive();
+    assertThat(hosts("db")).containsExactly("w1");
+  }
+
+  @Test
+  void aVolumeIsDeletedOnlyAfterItsWithdrawnWriterHasStopped() {
+    createOn("w1", DB);
+    cluster.network().partition(List.of("w1"), List.of("m1"));
+    settle();
+    acme.services().remove("db");
+    settle();
+    acme.volumes().delete("data");
+
+    cluster.network().heal();
+    for (int second = 0; second < 60 && disk("w1").containsKey(data); second++) {
+      sim.pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(disk("w1")).isEmpty();
+    assertThat(cluster.runtime("w1").running()).isZero();
+  }
+
+  @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aWorkerKnowsWhichVolumesAreClaimed(boolean required) {
     VolumeLedger ledger = cluster.machine("w1").ledger;
