@@ -439,6 +439,20 @@
                   </oldVersion>
                 </configuration>
               </execution>
+              <execution>
+                <id>programs-of-0.10.0</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${releases}/0.10.0/api.jar</path>
+                    </file>
+                  </oldVersion>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

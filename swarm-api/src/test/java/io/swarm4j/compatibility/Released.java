@@ -22,7 +22,7 @@ import java.util.zip.ZipInputStream;
  * @param version the version number, which is also the name of the resource directory
  */
 record Released(String version) {
-  static final Released LATEST = new Released("0.9.0");
+  static final Released LATEST = new Released("0.10.0");
 
   static List<Released> all() {
     return List.of(
@@ -34,6 +34,7 @@ record Released(String version) {
         new Released("0.6.0"),
         new Released("0.7.0"),
         new Released("0.8.0"),
+        new Released("0.9.0"),
         LATEST);
   }
 
@@ -77,6 +78,10 @@ record Released(String version) {
 
   static List<Released> sinceLevel8() {
     return sinceLevel(8);
+  }
+
+  static List<Released> sinceLevel10() {
+    return sinceLevel(10);
   }
 
   InputStream open(String name) {

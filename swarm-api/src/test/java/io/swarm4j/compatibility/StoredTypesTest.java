@@ -40,14 +40,7 @@ class StoredTypesTest {
    * The components that were added since the latest release without a feature level, each with the
    * reason why a node of that release does no harm by ignoring it.
    */
-  private static final Map<String, String> IGNORABLE =
-      Map.of(
-          "NodeProtocol.Admission.ipVersions",
-          "the leader also checks the address family when the node registers",
-          "ToManager.Register.ledger",
-          "a node has a ledger only after a leader at level 10 has sent it a manifest",
-          "ToManager.Heartbeat.ledger",
-          "it answers a manifest, which only a leader at level 10 sends");
+  private static final Map<String, String> IGNORABLE = Map.of();
 
   private final Schema code = SchemaReader.read(roots());
 
