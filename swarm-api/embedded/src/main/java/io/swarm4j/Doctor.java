@@ -14,6 +14,9 @@ import java.util.concurrent.CompletionStage;
  * the engines of this process with the swarm. It adds a diagnosis for each node on which these
  * checks find a problem. Implementations are thread-safe.
  *
+ * <p>A diagnosis can also have {@linkplain Diagnosis#notices notices}, which leave it healthy. The
+ * notices about the whole swarm, such as those about volumes, are part of the first diagnosis.
+ *
  * <p>See {@code docs/troubleshooting.md} in the manual.
  */
 public interface Doctor {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
     versionProvider = Version.class,
     description =
         "Reports problems of the node on this machine and, if the node is a manager, of its swarm."
-            + " Exits with status 1 if it finds a problem.")
+            + " Exits with status 1 if it finds a problem. Notices go to the standard error stream, and do not change the status.")
 final class DoctorCommand implements Callable<Integer> {
   @Mixin private NodeSocket node = new NodeSocket();
 
@@ -34,8 +34,12 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    String verdict = node.ask(repair ? "POST" : "GET", "doctor");
+    String[] parts = node.ask(repair ? "POST" : "GET", "doctor?notices=true").split("\n\n", 2);
+    String verdict = parts[0];
     spec.commandLine().getOut().println(verdict);
+    if (parts.length > 1) {
+      spec.commandLine().getErr().println(parts[1]);
+    }
     return verdict.equals("ok") ? 0 : 1;
   }
 }

@@ -2,6 +2,7 @@ package io.swarm4j.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.Diagnosis;
 import io.swarm4j.IdleDataPlane;
 import io.swarm4j.Services;
 import io.swarm4j.Swarm;
@@ -10,8 +11,10 @@ import io.swarm4j.engine.Caller;
 import io.swarm4j.engine.ClientCertificates;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Notice;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeRole;
@@ -212,6 +215,43 @@ class OperatorCommandsTest {
       assertThat(run("doctor", "--engine", socket))
           .startsWith("1 service web is waiting: ")
           .contains("front");
+    }
+  }
+
+  @Test
+  void aNoticeChangesNeitherTheDoctorsOutputNorItsExitCode() {
+    Path socket = folder.resolve("engine.sock");
+    try (SwarmNode node = node("m1").start();
+        EngineApi api = EngineApi.of(NodeSeat.of(node)).unixSocket(socket).start()) {
+      assertThat(api.hosts()).hasSize(1);
+      node.init();
+      Swarm swarm = node.swarm();
+      swarm
+          .services()
+          .create(
+              ServiceSpec.of("db", "app")
+                  .withMount(Mount.bind("/srv/db", "/data"))
+                  .withLabel("swarm4j.moves.local-data", "requires"));
+      StringWriter out = new StringWriter();
+      StringWriter err = new StringWriter();
+      CommandLine line =
+          Main.line().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
+
+      assertThat(
+              CommandLineRunner.execute(
+                  line, new String[] {"doctor", "--engine", socket.toString()}))
+          .isZero();
+      assertThat(out.toString().lines()).containsExactly("ok");
+      assertThat(err.toString())
+          .startsWith("notice: service db: ")
+          .contains("/srv/db", "use a named volume");
+      assertThat(NodeSocket.ask(socket, "GET", "/swarm4j/doctor")).isEqualTo("ok");
+      assertThat(run("explain", "--engine", socket.toString(), "db")).contains("/srv/db");
+      assertThat(swarm.doctor().check())
+          .allMatch(Diagnosis::isHealthy)
+          .flatMap(Diagnosis::notices)
+          .map(Notice::kind)
+          .containsExactly(Notice.Kind.UNPROTECTED_BIND_MOUNT);
     }
   }
 

@@ -6,8 +6,11 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Notice;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.VolumeNotices;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,7 +52,34 @@ public record DoctorApi(Host host) implements Doctor {
                       ? others
                       : concat(others, List.of(diagnosis(local.getKey(), findings))));
     }
-    return all;
+    return all.thenApply(this::withNoticesOfSwarm);
+  }
+
+  /**
+   * Adds the notices that follow from the swarm's state to the first diagnosis, because programs
+   * may rely on the number of diagnoses.
+   */
+  private List<Diagnosis> withNoticesOfSwarm(List<Diagnosis> diagnoses) {
+    View view = host.known();
+    List<Notice> notices = VolumeNotices.all(view);
+    if (notices.isEmpty()) {
+      return diagnoses;
+    }
+    List<Diagnosis> all = new ArrayList<>(diagnoses);
+    Diagnosis first =
+        all.isEmpty()
+            ? new Diagnosis(host.options().name(), view.revision(), view.revision(), List.of(), "")
+            : all.remove(0);
+    all.add(
+        0,
+        new Diagnosis(
+            first.place(),
+            first.intended(),
+            first.applied(),
+            first.differences(),
+            first.failure(),
+            concat(first.notices(), notices)));
+    return List.copyOf(all);
   }
 
   private Diagnosis diagnosis(NodeId id, List<Runtime.Finding> findings) {
@@ -67,7 +97,7 @@ public record DoctorApi(Host host) implements Doctor {
         "");
   }
 
-  private static List<Diagnosis> concat(List<Diagnosis> first, List<Diagnosis> second) {
+  private static <T> List<T> concat(List<T> first, List<T> second) {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 }

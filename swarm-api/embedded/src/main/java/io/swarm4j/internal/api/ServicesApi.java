@@ -464,7 +464,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
     if (host.isTenant() && !service.scope().equals(host.scope())) {
       throw new NotFoundException("scope " + host.scope() + " has no such service");
     }
-    return host.convergenceOf(state, service, TaskTally.DEFAULT_STEADY_TIME).account(service);
+    return host.convergenceOf(state, service, TaskTally.DEFAULT_STEADY_TIME).explanation(service);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Notice;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.RolloutRecord;
@@ -30,6 +31,7 @@ import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.ConcurrentVolumeWriters;
 import io.swarm4j.volume.internal.VolumeFindings;
+import io.swarm4j.volume.internal.VolumeNotices;
 import io.swarm4j.volume.internal.WriterWarnings;
 import java.time.Duration;
 import java.time.Instant;
@@ -359,13 +361,27 @@ public record Convergences(
     return new Problem(null, account.service().name(), TaskState.RUNNING, null, account.doing());
   }
 
-  /** Returns an explanation of a service's status, with its task counts and problems. */
+  /** Returns the {@link #account} of a service, followed by the doctor's notices about it. */
+  public ServiceAccount explanation(Service service) {
+    return account(service, VolumeNotices.of(view, service));
+  }
+
+  /** Returns a service's status, with its task counts and problems. */
   public ServiceAccount account(Service service) {
+    return account(service, List.of());
+  }
+
+  private ServiceAccount account(Service service, List<Notice> notices) {
     boolean job = service.spec().mode().isJob();
     TaskTally tally = TaskTally.of(view, service, steady, placement.eligibility());
     Verdict verdict = blocked(service);
     if (verdict == null) {
       verdict = job ? judgeJob(service) : judge(service, tally);
+    }
+    List<Problem> problems = problemsAndRemarks(service, verdict.standing() == Standing.REACHED);
+    for (Notice notice : notices) {
+      String text = notice.text() + "; " + notice.remedy();
+      problems.add(new Problem(null, service.name(), TaskState.RUNNING, null, text));
     }
     return new ServiceAccount(
         service,
@@ -375,7 +391,7 @@ public record Convergences(
         job ? completed(service) : tally.completed(),
         verdict.why(),
         verdict.since(),
-        problemsAndRemarks(service, verdict.standing() == Standing.REACHED));
+        problems);
   }
 
   /**

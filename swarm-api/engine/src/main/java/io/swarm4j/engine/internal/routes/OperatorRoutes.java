@@ -40,8 +40,8 @@ public final class OperatorRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .addAsync("GET", "/swarm4j/doctor", OPERATOR, call -> examine(false))
-        .addAsync("POST", "/swarm4j/doctor", OPERATOR, call -> examine(true))
+        .addAsync("GET", "/swarm4j/doctor", OPERATOR, call -> examine(call, false))
+        .addAsync("POST", "/swarm4j/doctor", OPERATOR, call -> examine(call, true))
         .get("/swarm4j/explain", READ, call -> text(StatusReports.ofAll(access)))
         .get(
             "/swarm4j/explain/{name}",
@@ -56,9 +56,11 @@ public final class OperatorRoutes {
 
   /**
    * Runs the {@code doctor} checks, and responds with one line for each problem, or with {@code ok}
-   * if there is none.
+   * if there is none. Scripts compare the response with {@code ok}, so the notices follow only with
+   * the parameter {@code notices}, after an empty line.
    */
-  private CompletionStage<Response> examine(boolean repair) {
+  private CompletionStage<Response> examine(Call call, boolean repair) {
+    boolean withNotices = call.query().flag("notices");
     List<String> found = new ArrayList<>(access.seat().troubles());
     Swarm whole = found.isEmpty() ? access.seat().swarm() : null;
     Swarm swarm = whole == null ? access.seat().local() : whole;
@@ -95,7 +97,7 @@ public final class OperatorRoutes {
                                         : ": ")
                                     + difference));
               }
-              return text(verdict(found));
+              return text(verdict(found) + (withNotices ? notices(diagnoses) : ""));
             });
   }
 
@@ -145,6 +147,15 @@ public final class OperatorRoutes {
 
   private static String verdict(List<String> found) {
     return found.isEmpty() ? "ok" : String.join("\n", found.stream().map(Printable::line).toList());
+  }
+
+  private static String notices(List<Diagnosis> diagnoses) {
+    List<String> lines =
+        diagnoses.stream()
+            .flatMap(diagnosis -> diagnosis.notices().stream())
+            .map(notice -> Printable.line("notice: " + notice))
+            .toList();
+    return lines.isEmpty() ? "" : "\n\n" + String.join("\n", lines);
   }
 
   private CompletionStage<Response> promote(Call call) {

@@ -1,0 +1,46 @@
+package io.swarm4j.model;
+
+/**
+ * A condition that the doctor reports although it is no fault of the swarm, such as data that the
+ * swarm does not protect. A notice stops no task, and does not make a diagnosis unhealthy. The
+ * doctor repeats the notice for as long as the condition lasts.
+ *
+ * <pre>{@code
+ * swarm.doctor().check().stream()
+ *     .flatMap(diagnosis -> diagnosis.notices().stream())
+ *     .filter(notice -> notice.kind() == Notice.Kind.DATA_LEFT_BEHIND)
+ *     .forEach(System.out::println);
+ * }</pre>
+ *
+ * <p>See {@code docs/troubleshooting.md} in the manual.
+ *
+ * @param kind the condition, by which programs can select notices
+ * @param subject the affected object, such as {@code service acme/db}
+ * @param text a description of the condition for people
+ * @param remedy what a user can do to end the condition
+ * @since 0.11.0
+ */
+public record Notice(Kind kind, String subject, String text, String remedy) {
+
+  /**
+   * The conditions that cause a notice. Later versions can add constants.
+   *
+   * @since 0.11.0
+   */
+  public enum Kind {
+    /** A service requires its local data, but writes to a bind mount, which has no home. */
+    UNPROTECTED_BIND_MOUNT,
+    /** An image declares a volume below a mount, so the files at that path end with each task. */
+    IMAGE_VOLUME_BELOW_MOUNT,
+    /** A node has a copy of a volume with data that the service no longer uses. */
+    DATA_LEFT_BEHIND,
+    /** A reader or a job runs on another node than the data of the service that writes. */
+    APART_FROM_DATA
+  }
+
+  /** Returns the notice as one line for users. */
+  @Override
+  public String toString() {
+    return subject + ": " + text + "; " + remedy;
+  }
+}
