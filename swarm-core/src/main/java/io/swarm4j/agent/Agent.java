@@ -609,8 +609,9 @@ public final class Agent implements AutoCloseable {
 
   /**
    * Closes the session and then stops all tasks gracefully, without reporting them to the leader.
-   * Each task gets its stop signal, and is killed after its grace period. This method may be called
-   * from any thread.
+   * Each task gets its stop signal, and is killed after its grace period. The {@linkplain #tell
+   * listener} receives the final status of each task of a job. This method may be called from any
+   * thread.
    *
    * @param limit the maximum grace period for any task
    * @return a stage that completes once all tasks have ended. The caller must still call {@link
@@ -619,7 +620,7 @@ public final class Agent implements AutoCloseable {
    */
   public CompletionStage<Void> retire(Duration limit) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    loop.execute(() -> shutdown.retire(limit, ended));
+    loop.execute(() -> shutdown.retire(limit, listener::changed, ended));
     return ended;
   }
 

@@ -6,6 +6,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.Loop;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -158,10 +160,24 @@ final class AgentShutdown {
   /**
    * Closes the session with the leader, stops all tasks, and then completes {@code ended}. The
    * final statuses of the tasks are not sent to the leader. See {@link Agent#retire}.
+   *
+   * @param endOfJobTask receives the final status of each task of a job, even if it ended earlier
    */
-  void retire(Duration limit, CompletableFuture<Void> ended) {
+  void retire(
+      Duration limit, BiConsumer<TaskId, TaskStatus> endOfJobTask, CompletableFuture<Void> ended) {
     leave(true);
-    endAll(run -> retire(run, limit), limit).whenComplete((done, failure) -> ended.complete(null));
+    endAll(run -> retireAndPassOn(run, limit, endOfJobTask), limit)
+        .whenComplete((done, failure) -> ended.complete(null));
+  }
+
+  private CompletionStage<Void> retireAndPassOn(
+      TaskRun run, Duration limit, BiConsumer<TaskId, TaskStatus> endOfJobTask) {
+    if (run.isOfJob() && run.isLive()) {
+      return stopAndPassOn(run, cause(run, limit), endOfJobTask);
+    } else if (run.isOfJob() && !run.isAbandoned()) {
+      endOfJobTask.accept(run.id(), run.status());
+    }
+    return retire(run, limit);
   }
 
   /**
@@ -188,9 +204,7 @@ final class AgentShutdown {
     if (!isOfAService(run)) {
       return retire(run, limit);
     }
-    if (run.assignment().service().mode().isJob()
-        && run.status().state().isAfter(TaskState.READY)
-        && !run.isOver()) {
+    if (run.isOfJob() && run.status().state().isAfter(TaskState.READY) && !run.isOver()) {
       Duration toFinish = run.graceWithin(limit.multipliedBy(2).dividedBy(3));
       loop.schedule(toFinish, () -> run.stop(cause(run, limit.minus(toFinish))));
     } else {
@@ -217,15 +231,21 @@ final class AgentShutdown {
         task.isDesiredAlive()
             ? cause(run, limit)
             : cause(run, limit).because(StopCause.desired(limit, task.status()).reason());
-    return run.stop(cause.unreported())
-        .thenRunAsync(
-            () -> {
-              // Reports the task as ended, unless the shutdown has given up on killing it.
+    return stopAndPassOn(run, cause, report::add);
+  }
+
+  /**
+   * Stops a task, and passes on its final status unless the shutdown has given up on killing it.
+   */
+  private CompletionStage<Void> stopAndPassOn(
+      TaskRun run, StopCause cause, BiConsumer<TaskId, TaskStatus> receiver) {
+    return run.stopWithoutSession(cause)
+        .thenAccept(
+            end -> {
               if (!givenUp.contains(run.id())) {
-                report.add(run.id(), run.withExit(cause.end(run.status(), loop.now())));
+                receiver.accept(run.id(), end);
               }
-            },
-            loop);
+            });
   }
 
   /**

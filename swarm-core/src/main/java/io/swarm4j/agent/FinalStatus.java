@@ -8,7 +8,6 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.internal.Failures;
 import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,9 +57,7 @@ final class FinalStatus {
    * Adds the container's exit code to a final status, if the code is known. A job's task that has
    * returned a result becomes {@code COMPLETE}, regardless of why it ended.
    */
-  static TaskStatus withExit(TaskStatus end, Container container, boolean job) {
-    CompletableFuture<Exit> stage = container.exit().toCompletableFuture();
-    Exit exit = stage.isCompletedExceptionally() ? null : stage.getNow(null);
+  static TaskStatus withExit(TaskStatus end, @Nullable Exit exit, boolean job) {
     ContainerStatus ran = end.container();
     if (exit == null || ran == null) {
       return end;

@@ -2,6 +2,7 @@ package io.swarm4j.agent;
 
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.internal.LastingContainer;
+import io.swarm4j.agent.internal.OwnEnd;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.ContainerSpec;
@@ -57,6 +58,7 @@ final class TaskRun {
   private @Nullable Assignment assignment;
   private @Nullable Container container;
   private @Nullable VolumeGate volumes;
+  private @Nullable CompletionStage<ContainerStatus> start;
   private TaskState desired = TaskState.READY;
   private TaskStatus status;
   private boolean stopping;
@@ -360,7 +362,8 @@ final class TaskRun {
     }
     Container present = Objects.requireNonNull(container);
     become(TaskState.STARTING, "starting");
-    then(present.start(), this::started);
+    start = present.start();
+    then(start, this::started);
   }
 
   private void started(ContainerStatus started) {
@@ -466,6 +469,45 @@ final class TaskRun {
     return stopped;
   }
 
+  /**
+   * Abandons and stops a task whose node has closed its session, and derives the task's final
+   * status. The task of a job keeps its own outcome if it had ended before the stop signal.
+   *
+   * @return a stage that completes on the loop once the container has stopped
+   */
+  CompletionStage<TaskStatus> stopWithoutSession(StopCause cause) {
+    boolean endedFirst = !stopping && exit() != null && agent.expiry(this) == null;
+    return stop(cause.unreported())
+        .thenApplyAsync(
+            stopped -> {
+              // An abandoned task ignores the end of its start, but its code may have run.
+              ContainerStatus ran = status.container() == null ? valueOf(start) : null;
+              TaskStatus last = ran == null ? status : status.withContainer(ran);
+              Exit exit = exit();
+              boolean unasked =
+                  container instanceof OwnEnd own ? own.hasEndedUnasked() : endedFirst;
+              return files.redacted(
+                  withExit(
+                      isOfJob() && unasked && exit != null
+                          ? FinalStatus.exited(last, loop.now(), exit)
+                          : cause.end(last, loop.now())));
+            },
+            loop);
+  }
+
+  private @Nullable Exit exit() {
+    return container == null ? null : valueOf(container.exit());
+  }
+
+  private static <T> @Nullable T valueOf(@Nullable CompletionStage<T> stage) {
+    CompletableFuture<T> future = stage == null ? null : stage.toCompletableFuture();
+    return future == null || future.isCompletedExceptionally() ? null : future.getNow(null);
+  }
+
+  boolean isOfJob() {
+    return assignment != null && assignment.service().mode().isJob();
+  }
+
   private void exited(Exit exit) {
     if (isOver() || stopping) {
       return; // If the task is being stopped, stop() reports the final status.
@@ -515,11 +557,8 @@ final class TaskRun {
    * Adds the container's exit code and result to a final status. Any other status is returned
    * unchanged.
    */
-  TaskStatus withExit(TaskStatus next) {
-    boolean job = assignment != null && assignment.service().mode().isJob();
-    return container == null || !next.state().isTerminal()
-        ? next
-        : FinalStatus.withExit(next, container, job);
+  private TaskStatus withExit(TaskStatus next) {
+    return next.state().isTerminal() ? FinalStatus.withExit(next, exit(), isOfJob()) : next;
   }
 
   /**

@@ -19,6 +19,7 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.internal.ListeningSockets;
+import io.swarm4j.agent.internal.OwnEnd;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.internal.UnknownImage;
@@ -62,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * so a task whose threads ignore interrupts keeps running until the runtime is closed and abandons
  * it.
  */
-final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
+final class JvmContainer extends SteppedContainer implements TaskLease.Holder, OwnEnd {
   /**
    * How long to wait for the code to listen on its declared ports before the task is reported as
    * running anyway. The wait exists because a client that sees a running task may connect to it
@@ -324,6 +325,12 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
     ending(LiveTask::kill);
     // A lease must also end in a JVM that cannot start a thread.
     loop().schedule(ThreadStarts.RETRY, () -> ending(LiveTask::interruptUnlessTearingDown));
+  }
+
+  @Override
+  public boolean hasEndedUnasked() {
+    LiveTask task = live;
+    return task != null && task.hasEndedUnasked();
   }
 
   private void ending(Consumer<LiveTask> step) {

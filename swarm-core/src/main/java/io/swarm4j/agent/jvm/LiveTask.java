@@ -97,6 +97,7 @@ final class LiveTask implements JvmTask, StopState {
   private @Nullable Payload result;
   private String unhealthy = "";
   private boolean stopping;
+  private boolean endedUnasked;
   private boolean awaitsStop;
   private boolean finished;
   private final AtomicBoolean tearingDown = new AtomicBoolean();
@@ -183,15 +184,15 @@ final class LiveTask implements JvmTask, StopState {
     Exit exit;
     synchronized (lock) {
       exit = plain.code() == 0 ? new Exit(0, false, "", plain.reason(), result) : plain;
-      boolean endedByItself =
-          !teardown.isKilled()
-              && ((!stopping && leaseHeld.getAsBoolean()) || exit.result() != null);
+      boolean unasked = !teardown.isKilled() && !stopping && leaseHeld.getAsBoolean();
+      boolean endedByItself = unasked || (!teardown.isKilled() && exit.result() != null);
       stopping = true;
       lock.notifyAll();
       if (outcome != null) {
         return;
       }
       outcome = exit;
+      endedUnasked = unasked;
       if (endedByItself && context.service().mode().isJob()) {
         threads.releaseUnspawned();
       }
@@ -505,6 +506,13 @@ final class LiveTask implements JvmTask, StopState {
   public boolean mustEnd() {
     synchronized (lock) {
       return stopping || !leaseHeld.getAsBoolean();
+    }
+  }
+
+  /** Checks whether the code ended before any request to stop, and while it held its lease. */
+  boolean hasEndedUnasked() {
+    synchronized (lock) {
+      return endedUnasked;
     }
   }
 

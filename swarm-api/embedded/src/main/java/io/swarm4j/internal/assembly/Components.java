@@ -36,6 +36,7 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Creates the reconcilers of a manager, other than its dispatcher, in the order in which they run.
@@ -52,6 +53,7 @@ public final class Components {
    *
    * @param thread the name of the thread of {@code loop}
    * @param first additional reconcilers that run before the standard reconcilers
+   * @param closing whether the whole swarm is closing, so that no enqueued request may start
    */
   public static ManagerAssembly manager(
       String thread,
@@ -60,9 +62,10 @@ public final class Components {
       Log log,
       ManagerNetwork network,
       PlacementOptions placement,
-      List<Reconciler> first) {
+      List<Reconciler> first,
+      BooleanSupplier closing) {
     List<Reconciler> all = new ArrayList<>(first);
-    all.addAll(of(network.allocation(), placement));
+    all.addAll(of(network.allocation(), placement, closing));
     Eligibility eligibility = new Eligibility(placement.filters());
     ManagerAssembly assembly =
         new ManagerAssembly(
@@ -79,6 +82,11 @@ public final class Components {
 
   /** Creates the standard reconcilers that every manager runs, in their order of execution. */
   public static List<Reconciler> of(AllocatorOptions allocation, PlacementOptions placement) {
+    return of(allocation, placement, () -> false);
+  }
+
+  private static List<Reconciler> of(
+      AllocatorOptions allocation, PlacementOptions placement, BooleanSupplier closing) {
     RestartSupervisor restarts = new RestartSupervisor();
     Scheduler scheduler = new Scheduler(placement);
     return List.of(
@@ -94,7 +102,7 @@ public final class Components {
         // The updater must precede the reconcilers that replace tasks. If a failed task makes the
         // updater pause an update, they then already see the pause.
         new Updater(restarts),
-        new RequestStarter(new Eligibility(placement.filters())),
+        new RequestStarter(new Eligibility(placement.filters()), closing),
         new ServiceOrchestrator(restarts),
         new DependencyGate(),
         new ConstraintEnforcer(restarts),

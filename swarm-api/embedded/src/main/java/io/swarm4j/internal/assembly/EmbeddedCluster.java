@@ -119,6 +119,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private final Closeables resources = new Closeables();
   private final @Nullable FaultInjection faults;
   private final Members members;
+  private final FinishedRuns finishedRuns;
   private final Map<NodeId, LocalNode> localNodes = new ConcurrentHashMap<>();
   private final Map<String, VolumeLedger> ledgers = new ConcurrentHashMap<>();
   private final Map<NodeId, HaltedNode> haltedNodes = new ConcurrentHashMap<>();
@@ -133,6 +134,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private final LocalComparisons comparisons;
   private volatile PreviousRun previousRun = new PreviousRun(null);
   private int lastAddress;
+  private volatile boolean closing;
   private volatile boolean closed;
 
   private EmbeddedCluster(SwarmOptions options) {
@@ -151,6 +153,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
                       options.losses()))
               : null;
       this.members = new Members(options.managers(), faults);
+      this.finishedRuns = new FinishedRuns(members);
       for (RuntimeFactory added : options.addedRuntimes()) {
         if (added instanceof ProgramImages.Runtimes programs) {
           resources.own(programs);
@@ -213,7 +216,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
               logs.get(i),
               network,
               options.placement(),
-              first));
+              first,
+              () -> closing));
       if (logs.get(i) instanceof ReplicatedLog) {
         comparisons.add(options.managers().get(i), members.all().get(i).manager());
       }
@@ -374,6 +378,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
                 options.time().newChance(),
                 previousRun.forAgentOf(node.name(), members.seenFrom(node.name())),
                 names);
+    agent.tell(finishedRuns);
     agent.countConnectionsOf(all -> takeConnections(id, all));
     LocalNode local = new LocalNode(id, node, address, runtime, agent);
     localNodes.put(id, local);
@@ -626,15 +631,16 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   /**
-   * Shuts the swarm down. The managers are closed before the tasks are stopped, so that they do not
-   * record the tasks as stopped. At the next start, the stored state therefore still says that the
-   * tasks should run.
+   * Shuts the swarm down. The reconcilers stop before the tasks do, so that they do not record the
+   * tasks as stopped. At the next start, the stored state therefore still says that the tasks
+   * should run. The stores stay open until the tasks have ended, for {@link FinishedRuns}.
    */
   private synchronized void end(Duration limit) {
     if (closed) {
       return;
     }
     Closeables.runAll(
+        () -> closing = true,
         host::withdrawCalls,
         () -> closed = true,
         host.chain()::close,
@@ -646,8 +652,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         // Deletes the marker file whose presence at the next start would indicate a crash. This
         // must happen while the managers still hold the lock on the data directory.
         () -> Closeables.quietly(previousRun),
-        () -> Closeables.quietly(new MemberGroup(options, members.all())),
+        finishedRuns::begin,
         () -> retireAgents(limit),
+        finishedRuns::flush,
+        () -> Closeables.quietly(new MemberGroup(options, members.all())),
         this::closeNodes,
         resources::close);
   }

@@ -25,13 +25,13 @@ record MemberGroup(SwarmOptions options, List<ManagerAssembly> members) implemen
 
   @Override
   public void close() {
+    stopReconcilers();
     if (options.time() instanceof VirtualTime) {
       List<ManagerAssembly> reversed = new ArrayList<>(members);
       java.util.Collections.reverse(reversed);
       reversed.forEach(Closeables::quietly);
       return;
     }
-    stopReconcilers();
     ThreadFactory threads = options.time().newThreads("swarm-" + options.name() + "-close");
     List<Thread> closing = new ArrayList<>();
     for (ManagerAssembly member : members) {

@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects whether the previous run of an embedded swarm was closed normally or its JVM crashed.
  *
- * <p>When a swarm is closed, its managers stop before its tasks do. The nodes can therefore report
- * the end of those tasks only at the next start. This class ensures that they report the tasks as
- * shut down after a normal close, and as failed after a crash. It is thread-safe.
+ * <p>When a swarm is closed, its reconcilers stop before its tasks do. The nodes can therefore
+ * report the end of those tasks only at the next start. This class ensures that they report the
+ * tasks as shut down after a normal close, and as failed after a crash. It is thread-safe.
  */
 final class PreviousRun implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PreviousRun.class);

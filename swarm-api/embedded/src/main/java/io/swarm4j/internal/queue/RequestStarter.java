@@ -33,6 +33,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,6 +58,7 @@ public final class RequestStarter implements Reconciler {
   private static final Duration CLOCK_POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Eligibility eligibility;
+  private final BooleanSupplier closing;
   private final Map<Name, Served> queues = new LinkedHashMap<>();
   private final Set<Name> dirty = new LinkedHashSet<>();
 
@@ -84,7 +86,8 @@ public final class RequestStarter implements Reconciler {
     boolean pausing;
   }
 
-  public RequestStarter(Eligibility eligibility) {
+  public RequestStarter(Eligibility eligibility, BooleanSupplier closing) {
+    this.closing = closing;
     this.eligibility = eligibility;
   }
 
@@ -204,7 +207,7 @@ public final class RequestStarter implements Reconciler {
       reportBlocked(tx, name, served);
     }
     boolean started = true;
-    while (started && !served.pausing && !tx.isFull()) {
+    while (started && !served.pausing && !closing.getAsBoolean() && !tx.isFull()) {
       started = startNext(tx, name, served);
     }
   }

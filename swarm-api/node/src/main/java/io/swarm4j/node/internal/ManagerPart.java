@@ -199,7 +199,8 @@ public final class ManagerPart implements AutoCloseable {
                   group.log(),
                   network,
                   settings.placement(),
-                  first));
+                  first,
+                  () -> node.isClosed() && group.isOnlyMember()));
       manager = assembly.manager();
 
       rivals = new RivalGroups(group.groupId(), manager.loop());

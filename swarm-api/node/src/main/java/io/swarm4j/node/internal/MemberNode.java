@@ -669,6 +669,10 @@ public final class MemberNode implements AutoCloseable {
     return troubles;
   }
 
+  boolean isClosed() {
+    return closed;
+  }
+
   boolean hasSession() {
     return agent.hasSession();
   }
