@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanInitializationException;
@@ -318,6 +319,14 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     try {
       return JobValues.write(value, result);
     } catch (ConversionException unconvertible) {
+      if (!JobVariables.isCall(call.task().env())) {
+        LoggerFactory.getLogger(Workers.class)
+            .warn(
+                "worker {} has completed, but its result is dropped",
+                call.task().name(),
+                unconvertible);
+        return null;
+      }
       throw new IllegalStateException(
           "the method has done its work, but its result of type "
               + result

@@ -150,6 +150,12 @@ class WorkerStartTest {
                       .jobs()
                       .call("orders", Map.of(), Duration.ofMinutes(1)))
           .hasMessageContaining("the method has done its work");
+
+      Swarm swarm = context.getBean(Swarm.class);
+      swarm.jobs().enqueue("orders", Map.of());
+      assertThat(swarm.await(view -> swarm.jobs().queues().isEmpty(), Duration.ofMinutes(1)))
+          .isTrue();
+      assertThat(log).contains("its result is dropped");
     }
   }
 

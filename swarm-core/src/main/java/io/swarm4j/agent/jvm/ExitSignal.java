@@ -1,10 +1,12 @@
 package io.swarm4j.agent.jvm;
 
+import io.swarm4j.agent.internal.Unwinding;
+
 /**
  * An error that unwinds the stack of a task's code when the task calls {@code exit} or is killed.
  * The runtime catches it, so it never escapes from the task's threads.
  */
-final class ExitSignal extends Error {
+final class ExitSignal extends Error implements Unwinding {
   private static final long serialVersionUID = 1L;
 
   /**

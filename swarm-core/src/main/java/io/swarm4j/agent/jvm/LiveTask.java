@@ -167,6 +167,7 @@ final class LiveTask implements JvmTask, StopState {
     } catch (ExitSignal signal) {
       return new Exit(0, false, "");
     } catch (OutOfMemoryError full) {
+      printIfPossible(full);
       return new Exit(KILLED, true, String.valueOf(full.getMessage()));
     } catch (Throwable failure) {
       if (isEnding()) {
@@ -174,6 +175,14 @@ final class LiveTask implements JvmTask, StopState {
       }
       failure.printStackTrace(err());
       return new Exit(1, false, failure + Remedies.of(failure));
+    }
+  }
+
+  private void printIfPossible(OutOfMemoryError full) {
+    try {
+      full.printStackTrace(err());
+    } catch (OutOfMemoryError stillFull) {
+      // The task must get its outcome, even without a stack trace.
     }
   }
 

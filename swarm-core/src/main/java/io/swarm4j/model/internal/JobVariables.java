@@ -95,6 +95,14 @@ public final class JobVariables {
         && key.length() == REQUEST_PREFIX.length() + Id.TEXT_LENGTH;
   }
 
+  /**
+   * Checks whether a task with the given variables belongs to a call, whose caller awaits its
+   * result.
+   */
+  public static boolean isCall(Map<String, String> variables) {
+    return variables.containsKey(CALL);
+  }
+
   /** Returns the parameters that the caller has passed, without those that the swarm has added. */
   public static Map<String, String> arguments(Map<String, String> parameters) {
     Map<String, String> given = new TreeMap<>(parameters);

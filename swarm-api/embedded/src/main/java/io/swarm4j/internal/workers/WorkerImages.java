@@ -6,8 +6,10 @@ import io.swarm4j.Shard;
 import io.swarm4j.Workers;
 import io.swarm4j.agent.internal.CodeAdapter;
 import io.swarm4j.agent.internal.StopState;
+import io.swarm4j.agent.internal.Unwinding;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmTask;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
@@ -118,11 +120,20 @@ public final class WorkerImages {
     public void run(JvmTask task) throws Exception {
       try {
         code.run(task);
-      } catch (Exception | LinkageError | AssertionError | VirtualMachineError failure) {
-        if (!task.stopping()) {
-          LOG.error("worker {} has failed", task.name(), failure);
+      } catch (Throwable failure) {
+        if (!(failure instanceof Unwinding)) {
+          log(task, failure);
         }
         throw failure;
+      }
+    }
+
+    /** Logs a failure, except for that of a stopped singleton or shard, which often ends in one. */
+    private static void log(JvmTask task, Throwable failure) {
+      if (!mustEnd(task)) {
+        LOG.error("worker {} has failed", task.name(), failure);
+      } else if (task.env(JobVariables.RUN).isPresent()) {
+        LOG.warn("worker {} was stopped before it had finished its run", task.name(), failure);
       }
     }
   }
@@ -211,12 +222,28 @@ public final class WorkerImages {
         if (isHeld()) {
           String result = code.apply(this);
           if (!stopObserved) {
-            task().result(Objects.requireNonNullElse(result, ""));
+            finishWith(Objects.requireNonNullElse(result, ""));
           }
         }
       } finally {
         returned.countDown();
         ending.countDown();
+      }
+    }
+
+    /** Marks the work as done. Only a call fails if its result is too large. */
+    private void finishWith(String result) {
+      try {
+        task().result(result);
+      } catch (InvalidSpecException tooLarge) {
+        if (JobVariables.isCall(task().env())) {
+          throw tooLarge;
+        }
+        LOG.warn(
+            "worker {} has completed, but its result is dropped: {}",
+            task().name(),
+            tooLarge.getMessage());
+        task().result("");
       }
     }
 
