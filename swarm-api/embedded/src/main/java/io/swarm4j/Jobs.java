@@ -40,8 +40,8 @@ public interface Jobs {
    * Starts a run of a job, without waiting for the run to end.
    *
    * @param job the id, name or unique id prefix of the job
-   * @param parameters the parameters of the run, by name; omitted parameters take the job's
-   *     defaults
+   * @param parameters the parameters of the run, by name; the values are not expanded as templates,
+   *     and omitted parameters take the job's defaults
    * @return the run that was started
    * @throws io.swarm4j.model.InvalidSpecException if the service is not a job, if a parameter is
    *     unknown, or if a required parameter is missing

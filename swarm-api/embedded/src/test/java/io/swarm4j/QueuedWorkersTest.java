@@ -33,7 +33,10 @@ class QueuedWorkersTest {
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
   private final Logger logger = (Logger) LoggerFactory.getLogger(Workers.class);
+
+  @SuppressWarnings("JdkObsolete") // The threads of the tasks write to it.
   private final StringBuffer log = new StringBuffer();
+
   private final AppenderBase<ILoggingEvent> appender =
       new AppenderBase<>() {
         @Override

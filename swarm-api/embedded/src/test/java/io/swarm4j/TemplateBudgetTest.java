@@ -54,8 +54,7 @@ class TemplateBudgetTest {
     SECRET,
     NEW_CONFIG_VERSION,
     NEW_SECRET_VERSION,
-    DEFAULT_PARAMETER,
-    PARAMETER_OF_RUN
+    DEFAULT_PARAMETER
   }
 
   @AfterEach
@@ -82,6 +81,13 @@ class TemplateBudgetTest {
     Swarm free = root.scopes().create("free", ScopeQuota.NONE);
     put(free, Place.CONFIG, LONG);
     assertThat(free.services().await("web", Duration.ofMinutes(1)).isConverged()).isTrue();
+  }
+
+  @Test
+  void aParameterOfARunCountsAsLiteralText() {
+    acme.services().create(job(""));
+
+    assertThat(acme.jobs().run("web", Map.of("A", LONG)).isActive()).isTrue();
   }
 
   @Test
@@ -127,10 +133,6 @@ class TemplateBudgetTest {
         var unused = scope.secrets().rotate(secret, Duration.ofSeconds(1));
       }
       case DEFAULT_PARAMETER -> services.create(job(text));
-      case PARAMETER_OF_RUN -> {
-        services.create(job(""));
-        scope.jobs().run("web", Map.of("A", text));
-      }
     }
   }
 

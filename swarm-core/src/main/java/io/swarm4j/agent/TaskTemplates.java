@@ -10,6 +10,7 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Template;
 import io.swarm4j.model.Template.Call;
+import io.swarm4j.model.internal.JobVariables;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,7 +179,10 @@ final class TaskTemplates implements Template.Values {
   public @Nullable String call(Call call) {
     if (call.function().equals("env")) {
       String value = container().env().get(call.argument());
-      return value == null || inVariable ? value : variable(call.argument(), value);
+      if (value == null) {
+        return null;
+      }
+      return inVariable ? JobVariables.unescaped(value) : variable(call.argument(), value);
     }
     TaskFile.Kind kind =
         call.function().equals("secret") ? TaskFile.Kind.SECRET : TaskFile.Kind.CONFIG;

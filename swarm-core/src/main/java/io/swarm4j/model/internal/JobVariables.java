@@ -51,6 +51,7 @@ public final class JobVariables {
   public static final String ABSENT = "swarm4j:absent";
 
   private static final String REQUEST_PREFIX = "request-";
+  private static final String ESCAPED_BRACE = "{{\"{\"}}";
 
   private JobVariables() {}
 
@@ -128,17 +129,14 @@ public final class JobVariables {
 
   /**
    * Returns the environment variables that a job run adds to its tasks. The values are templates
-   * that have yet to be expanded.
+   * that have yet to be expanded, and those that the caller has passed expand to the caller's text.
    *
    * @param run the run, or null to return only the default values of the job's parameters
    */
   public static Map<String, String> of(ServiceSpec spec, @Nullable JobRun run) {
     Map<String, String> parameters = new TreeMap<>(spec.effectiveJob().parameters());
     if (run != null) {
-      boolean literal =
-          run.parameters().containsKey(CALL) || isEnqueued(run) || WorkerLabels.isWorker(spec);
-      run.parameters()
-          .forEach((name, value) -> parameters.put(name, literal ? escapeTemplate(value) : value));
+      run.parameters().forEach((name, value) -> parameters.put(name, escapeTemplate(value)));
       if (WorkerLabels.isWorker(spec)) {
         parameters.put(RUN, Integer.toString(run.iteration()));
       }
@@ -154,6 +152,14 @@ public final class JobVariables {
    * run could pass a placeholder that expands to one of the job's secrets.
    */
   private static String escapeTemplate(String value) {
-    return value.contains("{{") ? value.replace("{", "{{\"{\"}}") : value;
+    return value.contains("{{") ? value.replace("{", ESCAPED_BRACE) : value;
+  }
+
+  /**
+   * Returns the caller's text for the escaped value of a parameter, and any other value unchanged.
+   */
+  public static String unescaped(String value) {
+    String text = value.replace(ESCAPED_BRACE, "{");
+    return escapeTemplate(text).equals(value) ? text : value;
   }
 }
