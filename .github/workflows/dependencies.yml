@@ -34,7 +34,7 @@ jobs:
         run: ./mvnw -B -ntp -Prelease -pl '!examples' package
       - name: Scan the dependencies
         run: find swarm-* -path '*/target/bom.json' -printf '--lockfile=%p\n' | xargs osv-scanner scan source
-      # Only a release of Ratis can fix these findings. Compare them with docs/advisories.md.
+      # Only a release of Ratis can fix these findings. Compare them with .github/ADVISORIES.md.
       - name: List the advisories of the libraries inside Ratis
         if: ${{ !cancelled() }}
         continue-on-error: true

@@ -194,7 +194,7 @@ class Http2LimitsTest {
 
   /**
    * Fails when a new version of Ratis brings a fix. Then remove the corresponding limit from the
-   * manager's port, and update the tables in docs/advisories.md. The relay's port announces no
+   * manager's port, and update the tables in .github/ADVISORIES.md. The relay's port announces no
    * limit of streams, so it needs its own limit in any case.
    */
   @Test
