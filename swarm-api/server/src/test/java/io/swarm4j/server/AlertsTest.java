@@ -15,11 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Evaluates the alert rules of docs/installation.md with Prometheus's promtool. */
+/** Evaluates the alert rules of docs/metrics.md with Prometheus's promtool. */
 @Tag("integration")
 class AlertsTest {
   private static final Path PROMTOOL = Path.of("/usr/bin/promtool");
-  private static final Path PAGE = Path.of("../../docs/installation.md");
+  private static final Path PAGE = Path.of("../../docs/metrics.md");
 
   @TempDir Path folder;
 
