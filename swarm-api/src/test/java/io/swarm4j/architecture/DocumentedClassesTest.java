@@ -36,12 +36,20 @@ class DocumentedClassesTest {
 
   @Test
   void theChecklistForANewFieldNamesClassesThatExist() throws IOException {
-    assertEachIsOneFile(
-        Stream.of(
-                Files.readString(ROOT.resolve("docs/contributors/changing-code.md")).split("\n## "))
-            .filter(section -> section.startsWith("Add a field"))
-            .findFirst()
-            .orElseThrow());
+    assertEachIsOneFile(section("changing-code", "Add a field"));
+  }
+
+  @Test
+  void theChecksOfTheGuaranteesNameClassesThatExist() throws IOException {
+    assertEachIsOneFile(section("tests", "What checks each guarantee"));
+  }
+
+  private static String section(String page, String heading) throws IOException {
+    String text = Files.readString(ROOT.resolve("docs/contributors/" + page + ".md"));
+    return Stream.of(text.split("\n## "))
+        .filter(section -> section.startsWith(heading))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static void assertEachIsOneFile(String text) throws IOException {
