@@ -324,7 +324,20 @@ final class NodeLiveness {
   void disconnected(Session session, String why) {
     if (sessions.close(session, why)) {
       LOG.info("node {} disconnected: {}", session.node, why);
-      write(tx -> mark(tx, session.node, NodeState.DISCONNECTED, why));
+      write(tx -> markDisconnected(tx, session, why));
+    }
+  }
+
+  private void markDisconnected(Transaction tx, Session session, String why) {
+    Node before = tx.node(session.node);
+    mark(tx, session.node, NodeState.DISCONNECTED, why);
+    // A closing node has been marked already. Without a lease, no timer would mark it as down.
+    if (session.closing
+        && failover() == null
+        && before != null
+        && before.status().state() == NodeState.DISCONNECTED
+        && !RestartNotice.isAway(before)) {
+      awaitReconnect(before);
     }
   }
 
