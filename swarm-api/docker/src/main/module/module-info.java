@@ -1,6 +1,4 @@
-/**
- * Runs tasks as containers on a Docker Engine or Podman.
- */
+/** Runs tasks as containers on a Docker Engine or Podman. */
 module io.swarm4j.docker {
   requires transitive io.swarm4j;
   requires com.fasterxml.jackson.core;
@@ -15,5 +13,5 @@ module io.swarm4j.docker {
   exports io.swarm4j.docker;
 
   provides io.swarm4j.internal.ContainerRuntimes.Provider with
-      io.swarm4j.docker.internal.pod.PodRuntimes.Finder;
+      io.swarm4j.docker.internal.RuntimeProvider;
 }

@@ -35,6 +35,30 @@ public interface Configs {
   CompletionStage<Config> createAsync(ConfigSpec spec);
 
   /**
+   * Creates a config, or adds a version if the latest version has a different spec. A program can
+   * therefore make this call at every start. As with {@link #addVersion}, a new version replaces no
+   * task.
+   *
+   * @param spec the name, content and labels of the config
+   * @return the latest version of the config
+   * @since 0.11.0
+   */
+  default Config apply(ConfigSpec spec) {
+    throw new UnsupportedOperationException("apply");
+  }
+
+  /**
+   * Creates a config or adds a version asynchronously. See {@link #apply} for the details.
+   *
+   * @param spec the name, content and labels of the config
+   * @return a stage that completes with the latest version of the config
+   * @since 0.11.0
+   */
+  default CompletionStage<Config> applyAsync(ConfigSpec spec) {
+    throw new UnsupportedOperationException("applyAsync");
+  }
+
+  /**
    * Adds a version to an existing config. Tasks that start from now on receive the new version,
    * unless their reference selects a specific version. To update all running tasks as well, use
    * {@link #rotate}.

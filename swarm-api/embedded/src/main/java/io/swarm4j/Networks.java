@@ -44,6 +44,34 @@ public interface Networks {
   CompletionStage<Network> createAsync(NetworkSpec spec);
 
   /**
+   * Creates a network unless it already exists. A program can therefore make this call at every
+   * start.
+   *
+   * @param spec the name and settings of the network
+   * @return the stored network
+   * @throws io.swarm4j.model.InvalidSpecException if the spec is invalid or is not supported by the
+   *     swarm
+   * @throws io.swarm4j.model.ConflictException if a network with this name has a different spec,
+   *     because networks cannot be updated
+   * @since 0.11.0
+   */
+  default Network apply(NetworkSpec spec) {
+    throw new UnsupportedOperationException("apply");
+  }
+
+  /**
+   * Creates a network asynchronously, unless it already exists. See {@link #apply} for the details
+   * and the possible failures.
+   *
+   * @param spec the name and settings of the network
+   * @return a stage that completes with the stored network
+   * @since 0.11.0
+   */
+  default CompletionStage<Network> applyAsync(NetworkSpec spec) {
+    throw new UnsupportedOperationException("applyAsync");
+  }
+
+  /**
    * Removes a network that no service uses. If tasks of removed services are still attached to the
    * network, this method waits up to 45 seconds for them to stop.
    *

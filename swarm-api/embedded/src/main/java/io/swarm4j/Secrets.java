@@ -37,6 +37,30 @@ public interface Secrets {
   CompletionStage<Secret> createAsync(SecretSpec spec);
 
   /**
+   * Creates a secret, or adds a version if the latest version has a different spec. A program can
+   * therefore make this call at every start. As with {@link #addVersion}, a new version replaces no
+   * task.
+   *
+   * @param spec the name, content and labels of the secret
+   * @return the latest version of the secret
+   * @since 0.11.0
+   */
+  default Secret apply(SecretSpec spec) {
+    throw new UnsupportedOperationException("apply");
+  }
+
+  /**
+   * Creates a secret or adds a version asynchronously. See {@link #apply} for the details.
+   *
+   * @param spec the name, content and labels of the secret
+   * @return a stage that completes with the latest version of the secret
+   * @since 0.11.0
+   */
+  default CompletionStage<Secret> applyAsync(SecretSpec spec) {
+    throw new UnsupportedOperationException("applyAsync");
+  }
+
+  /**
    * Adds a version to an existing secret. Tasks that start from now on receive the new version,
    * unless their reference selects a specific version. To update all running tasks as well, use
    * {@link #rotate}.

@@ -7,6 +7,7 @@ import io.swarm4j.event.AuditReport;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.event.SwarmEvent;
 import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.internal.ContainerRuntimes.ForApplications;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.ProgramImages;
@@ -71,6 +72,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -818,6 +820,26 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
+   * Closes this swarm, but leaves its containers running, so that the application can restart
+   * without restarting them. The next swarm with the same data directory adopts them. Their
+   * published ports are closed in the meantime, and nothing replaces a container that exits.
+   *
+   * <p>The tasks that cannot run without this process are stopped first, as by {@link #close()}.
+   * These are Java tasks, programs, host processes, and containers that are fenced or have the
+   * disconnect policy {@code StopAfter}. A runtime that cannot detach is closed.
+   *
+   * <p>This method works in a shutdown hook, and a later {@link #close()} has no effect. Detaching
+   * the instance of a scope has no effect either.
+   *
+   * @throws ConflictException if the swarm has no data directory, or belongs to a {@code
+   *     SwarmNode}, which has its own method. The swarm then keeps running
+   * @since 0.11.0
+   */
+  public void detach() {
+    engine.detach();
+  }
+
+  /**
    * Returns whether the other object is a {@code Swarm} that gives access to the same manager and
    * the same scopes.
    *
@@ -863,6 +885,7 @@ public final class Swarm implements AutoCloseable {
     private final JvmImages.Builder images = JvmImages.builder();
     private final ProgramImages programs = new ProgramImages();
     private @Nullable List<Stack> containers;
+    private boolean docker;
     private @Nullable RuntimeFactory runtime;
     private final Map<String, RuntimeFactory> runtimeOf = new LinkedHashMap<>();
     private final List<RuntimeFactory> addedRuntimes = new ArrayList<>();
@@ -989,6 +1012,31 @@ public final class Swarm implements AutoCloseable {
     }
 
     /**
+     * Runs every image that is not registered as Java code or as a program as a container, on the
+     * engine that the docker CLI would use. This requires the artifact {@code swarm-docker}.
+     *
+     * <pre>{@code
+     * try (Swarm swarm = Swarm.builder().docker().start()) {
+     *   swarm.services().apply(ServiceSpec.of("web", "nginx:1.27").withPort(8080, 80));
+     *   swarm.services().awaitConverged("web", Duration.ofMinutes(5));
+     * }
+     * }</pre>
+     *
+     * <p>Containers on the same network find each other by name, and published ports answer on
+     * 127.0.0.1. Closing the swarm removes its containers and networks, but keeps named volumes.
+     * {@link Swarm#detach} leaves the containers running. To set options, pass {@code
+     * DockerRuntime.factory} to {@link #runtime(RuntimeFactory)} instead. See {@code
+     * docs/running-containers.md} in the manual.
+     *
+     * @return this builder
+     * @since 0.11.0
+     */
+    public Builder docker() {
+      docker = true;
+      return this;
+    }
+
+    /**
      * Runs every image that is not registered as Java code or as a program as a container, for
      * tests. All nodes use the container engine that Testcontainers would use. This JVM needs no
      * route to the containers, and {@linkplain #faults faults} work between them. This requires the
@@ -1002,8 +1050,8 @@ public final class Swarm implements AutoCloseable {
      * }
      * }</pre>
      *
-     * <p>Closing the swarm removes its containers, networks and volumes. See {@code
-     * docs/containers-in-tests.md} in the manual.
+     * <p>Closing the swarm removes its containers, networks and volumes, so an application needs
+     * {@link #docker} instead. See {@code docs/containers-in-tests.md} in the manual.
      *
      * @param stacks the stacks whose images {@link #start} pulls or builds; this method does not
      *     deploy them
@@ -1254,6 +1302,13 @@ public final class Swarm implements AutoCloseable {
         nodes.add(NodeOptions.worker("w" + i));
       }
       nodes.addAll(extraNodes);
+      List<RuntimeFactory> added = addedRuntimes();
+      RuntimeFactory first = runtime instanceof ForApplications ? null : runtime;
+      Map<String, RuntimeFactory> ofNodes = new LinkedHashMap<>(runtimeOf);
+      ofNodes.replaceAll((node, factory) -> forThisSwarm(factory));
+      boolean usesDocker =
+          Stream.concat(added.stream(), ofNodes.values().stream())
+              .anyMatch(ContainerRuntimes.class::isInstance);
       Check check = Check.of("Swarm");
       check
           .that(!name.isBlank(), Fault.Code.MISSING, "name", name, "a name")
@@ -1276,13 +1331,23 @@ public final class Swarm implements AutoCloseable {
               block,
               "an IPv4 subnet with a prefix length of 16, such as 10.164.0.0/16")
           .that(
-              containers == null || (network && block == null && Times.isReal(time)),
+              !usesDocker || containers == null,
               "containers",
+              true,
+              "either docker(), which keeps volumes, or containers(), which is for tests")
+          .that(
+              (containers == null && !usesDocker)
+                  || (network && block == null && Times.isReal(time)),
+              usesDocker ? "docker" : "containers",
               true,
               "a swarm on real time with the default network; remove network(false), addresses or"
                   + " the virtual time")
           .orThrow();
-      List<RuntimeFactory> added = new ArrayList<>(addedRuntimes);
+      if (containers != null && dataDirectory != null) {
+        LoggerFactory.getLogger(Swarm.class)
+            .warn(
+                "containers() is for tests, and deletes the volumes when the swarm closes, although the swarm has a data directory; use docker() to keep them");
+      }
       if (containers != null) {
         added.add(ContainerRuntimes.provider().runtimes(time, containers));
       }
@@ -1290,7 +1355,7 @@ public final class Swarm implements AutoCloseable {
           SwarmOptions.named(name, time)
               .nodes(nodes)
               .images(images.build())
-              .runtimeOf(runtimeOf)
+              .runtimeOf(ofNodes)
               .addedRuntimes(
                   programs.addedTo(
                       added,
@@ -1306,8 +1371,8 @@ public final class Swarm implements AutoCloseable {
               .access(access)
               .admission(admission)
               .registry(registry);
-      if (runtime != null) {
-        options.runtime(runtime);
+      if (first != null) {
+        options.runtime(first);
       }
       if (dataDirectory != null) {
         options.dataDirectory(dataDirectory);
@@ -1317,6 +1382,27 @@ public final class Swarm implements AutoCloseable {
       }
       new WorkerOverview(addedRuntimes, time.now()).logAlone(dataDirectory != null);
       return new Swarm(EmbeddedCluster.start(options.build()).host());
+    }
+
+    /**
+     * Returns the runtimes that every node has beside its first. Those of {@link #docker} are among
+     * them, so that Java images keep working.
+     */
+    private List<RuntimeFactory> addedRuntimes() {
+      List<RuntimeFactory> added = new ArrayList<>(addedRuntimes);
+      if (runtime instanceof ForApplications) {
+        added.add(runtime);
+      } else if (docker && added.stream().noneMatch(ForApplications.class::isInstance)) {
+        added.add(ContainerRuntimes.provider().docker());
+      }
+      added.replaceAll(this::forThisSwarm);
+      return added;
+    }
+
+    private RuntimeFactory forThisSwarm(RuntimeFactory factory) {
+      return factory instanceof ForApplications containers
+          ? containers.forSwarm(time, dataDirectory != null)
+          : factory;
     }
   }
 }

@@ -58,7 +58,7 @@ class LaggingFollowerTest {
       Map.ofEntries(
           Map.entry(
               Swarm.class,
-              "as audit auditReport await close configs control counts doctor equals faults hashCode history imageResolver jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems quotas rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches workers"),
+              "as audit auditReport await close configs control counts detach doctor equals faults hashCode history imageResolver jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems quotas rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches workers"),
           Map.entry(WorkerOperations.class, "get list"),
           Map.entry(
               Services.class,
@@ -201,6 +201,7 @@ class LaggingFollowerTest {
     Runnable secret = () -> leader.secrets().create(KEY);
     Runnable noSecret = () -> leader.secrets().remove("key");
     row("Secrets.create", s -> s.secrets().create(KEY), noSecret);
+    row("Secrets.apply", secret, s -> s.secrets().apply(KEY), noSecret);
     row("Secrets.remove", secret, s -> s.secrets().remove("key"), secret);
     row("Secrets.addVersion", secret, s -> s.secrets().addVersion(KEY), noSecret);
     row("Secrets.rotate", secret, s -> s.secrets().rotate(KEY, MOMENT), noSecret);
@@ -212,6 +213,7 @@ class LaggingFollowerTest {
     Runnable config = () -> leader.configs().create(CONF);
     Runnable noConfig = () -> leader.configs().remove("conf");
     row("Configs.create", s -> s.configs().create(CONF), noConfig);
+    row("Configs.apply", config, s -> s.configs().apply(CONF), noConfig);
     row("Configs.remove", config, s -> s.configs().remove("conf"), config);
     row("Configs.addVersion", config, s -> s.configs().addVersion(CONF), noConfig);
     row("Configs.rotate", config, s -> s.configs().rotate(CONF, MOMENT), noConfig);
@@ -250,6 +252,7 @@ class LaggingFollowerTest {
     Runnable network = () -> leader.networks().create(NET);
     Runnable noNetwork = () -> leader.networks().remove("net");
     row("Networks.create", s -> s.networks().create(NET), noNetwork);
+    row("Networks.apply", network, s -> s.networks().apply(NET), noNetwork);
     row("Networks.remove", network, s -> s.networks().remove("net"), network);
     row(
         "Networks.addPool",

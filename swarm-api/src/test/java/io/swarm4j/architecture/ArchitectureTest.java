@@ -40,8 +40,9 @@ class ArchitectureTest {
         Rules.dockerPackageUsesOnly("image", "client"),
         Rules.dockerPackageUsesOnly("container", "client", "image"),
         Rules.dockerPackageUsesOnly("kernel", "client", "container"),
-        Rules.dockerPackageUsesOnly("server", "client", "image", "container", "kernel"),
-        Rules.dockerPackageUsesOnly("pod", "client", "image", "container"),
+        Rules.dockerPackageUsesOnly("helper", "client", "image", "container"),
+        Rules.dockerPackageUsesOnly("server", "client", "image", "container", "kernel", "helper"),
+        Rules.dockerPackageUsesOnly("pod", "client", "image", "container", "helper"),
         Rules.packagesDoNotUse(
             packages("store"), packages("orchestrator", "dispatcher", "agent", "sim")),
         Rules.packagesDoNotUse(packages("orchestrator"), packages("dispatcher", "agent", "sim")),

@@ -1,7 +1,6 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.internal.BalancedConnections;
-import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.NodeStreams;
@@ -20,8 +19,10 @@ import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,6 +64,9 @@ public final class Agent implements AutoCloseable {
   /** How long {@link #prepareRestart} waits for the leader's confirmation. */
   private static final Duration MAX_WAIT_FOR_NOTICE = Duration.ofSeconds(15);
 
+  /** How long the end of the agent waits for the containers that are still being adopted. */
+  private static final Duration MAX_WAIT_FOR_ADOPTION = Duration.ofSeconds(10);
+
   private static final Duration NOTICE_POLL = Duration.ofMillis(50);
 
   private final NodeId node;
@@ -80,6 +85,8 @@ public final class Agent implements AutoCloseable {
   /** The tasks that the leader has withdrawn, and that may still write to their storage. */
   private final Set<TaskId> withdrawnWriters = new LinkedHashSet<>();
 
+  private final CompletableFuture<Void> adoption = new CompletableFuture<>();
+
   private String address;
   private @Nullable TaskStreams streams;
   private AgentListener listener = AgentListener.NONE;
@@ -87,6 +94,7 @@ public final class Agent implements AutoCloseable {
   private Duration restartWait = Duration.ZERO;
   private boolean withdrawalPending;
   private volatile boolean expelled;
+  private volatile boolean adopts;
 
   /**
    * The number of containers that are being removed because the leader does not know their tasks,
@@ -125,12 +133,13 @@ public final class Agent implements AutoCloseable {
         new AgentShutdown(
             node,
             loop,
+            runtime,
             runs.values(),
             connection,
             reporter,
             fencing,
-            connected ->
-                new ShutdownReport(node, loop, managers, meter, connected, this::recorded));
+            reports -> new ShutdownReport(node, loop, managers, meter, reports, this::recorded),
+            (task, end) -> listener.changed(task, end));
   }
 
   /**
@@ -201,6 +210,7 @@ public final class Agent implements AutoCloseable {
   public void start() {
     runtime.identify(node);
     CompletionStage<List<Container>> recovery = runtime.recover();
+    adopts = true;
     if (!recovery.toCompletableFuture().isDone()) {
       loop.execute(connection::retryLater);
     }
@@ -218,6 +228,7 @@ public final class Agent implements AutoCloseable {
                         container ->
                             runs.put(container.task(), TaskRun.adopted(this, loop, container)));
                   }
+                  adoption.complete(null);
                   connection.recovered();
                 }));
   }
@@ -286,8 +297,9 @@ public final class Agent implements AutoCloseable {
 
   /** Handles a status that the leader is known to have stored. */
   private void recorded(TaskId task, TaskStatus status) {
-    if (status.state().isTerminal() && container(task) instanceof LastingContainer lasting) {
-      lasting.endRecorded();
+    TaskRun run = runs.get(task);
+    if (run != null && status.state().isTerminal()) {
+      run.endRecorded();
     }
   }
 
@@ -619,9 +631,54 @@ public final class Agent implements AutoCloseable {
    * @since 0.2.0
    */
   public CompletionStage<Void> retire(Duration limit) {
+    return retire(limit, false);
+  }
+
+  /**
+   * Acts as {@link #retire}, but leaves those tasks running that can outlast this process. They are
+   * the runtime's {@linkplain Runtime#detachableTasks detachable tasks}, unless they are fenced or
+   * have a {@code StopAfter} policy. This method may be called from any thread.
+   *
+   * @param limit the maximum grace period for any task
+   * @return a stage that completes once the other tasks have ended. The caller must then call
+   *     {@link #detach}
+   * @since 0.11.0
+   */
+  public CompletionStage<Void> retireToDetach(Duration limit) {
+    return retire(limit, true);
+  }
+
+  private CompletionStage<Void> retire(Duration limit, boolean detaches) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    loop.execute(() -> shutdown.retire(limit, listener::changed, ended));
+    loop.execute(
+        () -> {
+          shutdown.leave(true);
+          afterAdoption(limit, () -> shutdown.retire(limit, detaches, ended));
+        });
     return ended;
+  }
+
+  /**
+   * Runs a step once the containers of the previous run have been adopted, so that the step covers
+   * them. The step runs after {@code limit} at the latest, and at once if the agent has not
+   * started.
+   */
+  private void afterAdoption(Duration limit, Runnable step) {
+    if (!adopts || adoption.isDone()) {
+      step.run();
+      return;
+    }
+    CompletableFuture<Void> due = new CompletableFuture<>();
+    Timer late =
+        loop.schedule(
+            Collections.min(List.of(limit, MAX_WAIT_FOR_ADOPTION)), () -> due.complete(null));
+    Callbacks.thenRun(adoption, () -> due.complete(null));
+    Callbacks.thenRun(
+        due,
+        () -> {
+          late.cancel();
+          step.run();
+        });
   }
 
   /**
@@ -637,7 +694,11 @@ public final class Agent implements AutoCloseable {
    */
   public CompletionStage<Void> shutDown(Duration limit) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.execute(() -> shutdown.shutDown(limit, done));
+    loop.execute(
+        () -> {
+          shutdown.leaveUnlessHandingOver();
+          afterAdoption(limit, () -> shutdown.shutDown(limit, done));
+        });
     return done;
   }
 
@@ -657,10 +718,48 @@ public final class Agent implements AutoCloseable {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.execute(
         () -> {
-          announceRestart(wait);
-          awaitConfirmation(MonotonicTime.now(loop).plus(MAX_WAIT_FOR_NOTICE), done);
+          announce(wait, () -> shutdown.stopLeasedTasks(done), () -> refuseRestart(done));
         });
     return done;
+  }
+
+  private void refuseRestart(CompletableFuture<Void> done) {
+    announceRestart(Duration.ZERO);
+    done.completeExceptionally(
+        new UnavailableException(
+            "no leader has confirmed within "
+                + MAX_WAIT_FOR_NOTICE.toSeconds()
+                + " s that it will wait for this node, so the node keeps running; try again when"
+                + " the node has a leader"));
+  }
+
+  /**
+   * Acts as {@link #prepareRestart}, but also stops the tasks that the runtime cannot leave
+   * running, and does so even if no leader confirms the wait. This method may be called from any
+   * thread.
+   *
+   * @param wait for how long the managers leave the node's tasks in place, or zero not to ask them
+   * @param limit the maximum grace period for the tasks that end with this process
+   * @return a stage that completes with whether the managers wait as asked. The caller must then
+   *     call {@link #detach}
+   * @since 0.11.0
+   */
+  public CompletionStage<Boolean> prepareToDetach(Duration wait, Duration limit) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    Consumer<Boolean> stop =
+        confirmed ->
+            afterAdoption(
+                limit,
+                () ->
+                    Callbacks.thenRun(
+                        shutdown.stopAllButLasting(limit), () -> done.complete(confirmed)));
+    loop.execute(() -> announce(wait, () -> stop.accept(true), () -> stop.accept(false)));
+    return done;
+  }
+
+  private void announce(Duration wait, Runnable confirmed, Runnable unconfirmed) {
+    announceRestart(wait);
+    awaitConfirmation(MonotonicTime.now(loop).plus(MAX_WAIT_FOR_NOTICE), confirmed, unconfirmed);
   }
 
   private void announceRestart(Duration wait) {
@@ -669,20 +768,14 @@ public final class Agent implements AutoCloseable {
     reporter.scheduleReport();
   }
 
-  private void awaitConfirmation(MonotonicTime end, CompletableFuture<Void> done) {
+  private void awaitConfirmation(MonotonicTime end, Runnable confirmed, Runnable unconfirmed) {
     if (restartWait.isZero()
         || (connection.hasAssignments() && reporter.isDescriptionAcknowledged())) {
-      shutdown.stopLeasedTasks(done);
+      confirmed.run();
     } else if (MonotonicTime.now(loop).isBefore(end)) {
-      loop.schedule(NOTICE_POLL, () -> awaitConfirmation(end, done));
+      loop.schedule(NOTICE_POLL, () -> awaitConfirmation(end, confirmed, unconfirmed));
     } else {
-      announceRestart(Duration.ZERO);
-      done.completeExceptionally(
-          new UnavailableException(
-              "no leader has confirmed within "
-                  + MAX_WAIT_FOR_NOTICE.toSeconds()
-                  + " s that it will wait for this node, so the node keeps running; try again when"
-                  + " the node has a leader"));
+      unconfirmed.run();
     }
   }
 
@@ -692,7 +785,17 @@ public final class Agent implements AutoCloseable {
    */
   @Override
   public void close() {
-    end(true);
+    end(true, runtime::close);
+  }
+
+  /**
+   * Closes the session and {@linkplain Runtime#detach detaches} the runtime, without stopping a
+   * task first. This method must not be called on the agent's loop.
+   *
+   * @since 0.11.0
+   */
+  public void detach() {
+    end(true, runtime::detach);
   }
 
   /**
@@ -700,10 +803,10 @@ public final class Agent implements AutoCloseable {
    * failed. This method must not be called on the agent's loop.
    */
   public void halt() {
-    end(false);
+    end(false, runtime::close);
   }
 
-  private void end(boolean inGoodOrder) {
+  private void end(boolean inGoodOrder, Runnable endRuntime) {
     loop.execute(
         () -> {
           shutdown.leave(inGoodOrder);
@@ -711,7 +814,7 @@ public final class Agent implements AutoCloseable {
           runs.values().forEach(TaskRun::abandon);
           runs.values().forEach(fencing::release);
         });
-    runtime.close();
+    endRuntime.run();
   }
 
   /**

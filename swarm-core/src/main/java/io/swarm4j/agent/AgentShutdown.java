@@ -1,25 +1,29 @@
 package io.swarm4j.agent;
 
-import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
-import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,31 +34,44 @@ final class AgentShutdown {
   /** The interval at which {@link #awaitIdle} checks whether tasks are still running. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
+  /** How long a node that detaches waits for a task beyond its grace period, and for removals. */
+  private static final Duration DETACH_MARGIN = Duration.ofSeconds(3);
+
+  private static final CompletionStage<Void> NOTHING = CompletableFuture.completedStage(null);
+
   private final NodeId node;
   private final Loop loop;
+  private final Runtime runtime;
   private final Collection<TaskRun> runs;
   private final ManagerConnection connection;
   private final StatusReporter reporter;
   private final Fencing fencing;
   private final Function<Boolean, ShutdownReport> newReport;
+  private final BiConsumer<TaskId, TaskStatus> ends;
   private final Set<TaskId> givenUp = new HashSet<>();
   private @Nullable CompletableFuture<Void> allAcknowledged;
+  private final Map<TaskId, TaskStatus> unacknowledged = new LinkedHashMap<>();
+  private boolean hadSession;
 
   /**
    * Creates the shutdown logic for an agent that has not started yet.
    *
    * @param runs a live view of the agent's tasks
-   * @param newReport creates the node's final report. Its argument says whether the node had a
-   *     session when the shutdown began
+   * @param newReport creates the node's final report. Its argument says whether to send it
+   * @param ends receives the final status of a task that has been stopped without the session
    */
   AgentShutdown(
       NodeId node,
       Loop loop,
+      Runtime runtime,
       Collection<TaskRun> runs,
       ManagerConnection connection,
       StatusReporter reporter,
       Fencing fencing,
-      Function<Boolean, ShutdownReport> newReport) {
+      Function<Boolean, ShutdownReport> newReport,
+      BiConsumer<TaskId, TaskStatus> ends) {
+    this.runtime = runtime;
+    this.ends = ends;
     this.node = node;
     this.loop = loop;
     this.runs = runs;
@@ -83,12 +100,14 @@ final class AgentShutdown {
 
   /**
    * Stops every task with the given function. The returned stage completes once each task has
-   * either ended or turned out to be impossible to kill.
+   * either ended or turned out to be impossible to kill. The containers of a detached runtime are
+   * left alone.
    */
   private CompletionStage<Void> endAll(
       Function<TaskRun, CompletionStage<Void>> end, Duration limit) {
     return CompletableFuture.allOf(
         runs.stream()
+            .filter(run -> !run.isDetached())
             .map(run -> end.apply(run).acceptEither(giveUp(run, limit), over -> {}))
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture[]::new));
@@ -129,7 +148,7 @@ final class AgentShutdown {
     connection.announceClosing();
     endAll(
             run ->
-                needsLease(run)
+                run.isLive() && run.isAssigned() && run.needsLease()
                     ? handOver(run, run.grace())
                     : CompletableFuture.completedFuture(null),
             RestartNotice.MAX_WAIT)
@@ -142,12 +161,68 @@ final class AgentShutdown {
             loop);
   }
 
-  private static boolean needsLease(TaskRun run) {
-    return run.isLive()
-        && run.isAssigned()
-        && (run.isFenced()
-            || FenceLabels.policy(run.assignment().service())
-                instanceof DisconnectPolicy.StopAfter);
+  /**
+   * Stops the tasks that cannot outlast this process, and reports them if there is a session. See
+   * {@link Agent#prepareToDetach}.
+   */
+  CompletionStage<Void> stopAllButLasting(Duration limit) {
+    connection.announceClosing();
+    Set<TaskRun> leaving = notLasting();
+    Function<TaskRun, Duration> grace = run -> run.needsLease() ? run.grace() : limit;
+    Duration longest = leaving.stream().map(grace).max(Duration::compareTo).orElse(Duration.ZERO);
+    CompletableFuture<Void> heard = new CompletableFuture<>();
+    // The guard of a fenced container that cannot be stopped now kills it when its lease expires.
+    within(
+            longest.plus(DETACH_MARGIN),
+            endAll(
+                run -> leaving.contains(run) ? handOver(run, grace.apply(run)) : NOTHING, longest))
+        .thenRun(
+            () -> {
+              allAcknowledged = heard;
+              loop.schedule(
+                  connection.hasSession() ? ShutdownReport.LIMIT : Duration.ZERO,
+                  () -> heard.complete(null));
+              checkAllAcknowledged();
+            });
+    return heard.thenCompose(done -> removeUnrecorded(leaving));
+  }
+
+  /** Returns the live tasks that must end before the runtime is detached. */
+  private Set<TaskRun> notLasting() {
+    Set<TaskId> detachable = runtime.detachableTasks();
+    return runs.stream()
+        .filter(run -> run.isLive() && (run.needsLease() || !detachable.contains(run.id())))
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /**
+   * Removes the stopped containers whose end the leader has not stored. The next process would
+   * otherwise report the exit that the stop has caused as the task's own result.
+   */
+  private CompletionStage<Void> removeUnrecorded(Set<TaskRun> stopped) {
+    Set<TaskId> detachable = runtime.detachableTasks();
+    return within(
+        DETACH_MARGIN,
+        CompletableFuture.allOf(
+            stopped.stream()
+                .filter(
+                    run ->
+                        detachable.contains(run.id()) && !run.isEndRecorded() && !run.isDetached())
+                .map(run -> run.remove().toCompletableFuture())
+                .toArray(CompletableFuture[]::new)));
+  }
+
+  /** Returns a stage that completes on the loop when a step has ended, or the limit has passed. */
+  private CompletionStage<Void> within(Duration limit, CompletionStage<?> step) {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    Timer late = loop.schedule(limit, () -> over.complete(null));
+    step.whenCompleteAsync(
+        (done, failure) -> {
+          late.cancel();
+          over.complete(null);
+        },
+        loop);
+    return over;
   }
 
   void checkAllAcknowledged() {
@@ -158,26 +233,46 @@ final class AgentShutdown {
   }
 
   /**
-   * Closes the session with the leader, stops all tasks, and then completes {@code ended}. The
-   * final statuses of the tasks are not sent to the leader. See {@link Agent#retire}.
+   * Stops the tasks of a node that has closed its session, and then completes {@code ended}. The
+   * final statuses are not sent to the leader, but those of jobs are passed on. See {@link
+   * Agent#retire}.
    *
-   * @param endOfJobTask receives the final status of each task of a job, even if it ended earlier
+   * @param detaches whether the tasks that can outlast this process keep running
    */
-  void retire(
-      Duration limit, BiConsumer<TaskId, TaskStatus> endOfJobTask, CompletableFuture<Void> ended) {
-    leave(true);
-    endAll(run -> retireAndPassOn(run, limit, endOfJobTask), limit)
-        .whenComplete((done, failure) -> ended.complete(null));
+  void retire(Duration limit, boolean detaches, CompletableFuture<Void> ended) {
+    Set<TaskRun> leaving = detaches ? notLasting() : Set.of();
+    endAll(
+            run ->
+                detaches && run.isLive() && !leaving.contains(run)
+                    ? NOTHING
+                    : retireAndPassOn(run, limit),
+            limit)
+        .handleAsync((done, failure) -> removeUnrecorded(leaving), loop)
+        .thenCompose(removal -> removal)
+        .thenRun(() -> ended.complete(null));
   }
 
-  private CompletionStage<Void> retireAndPassOn(
-      TaskRun run, Duration limit, BiConsumer<TaskId, TaskStatus> endOfJobTask) {
+  private CompletionStage<Void> retireAndPassOn(TaskRun run, Duration limit) {
     if (run.isOfJob() && run.isLive()) {
-      return stopAndPassOn(run, cause(run, limit), endOfJobTask);
+      return stopAndPassOn(run, cause(run, limit), (task, end) -> {});
     } else if (run.isOfJob() && !run.isAbandoned()) {
-      endOfJobTask.accept(run.id(), run.status());
+      ends.accept(run.id(), run.status());
     }
     return retire(run, limit);
+  }
+
+  /** Closes the session at once, unless {@link #shutDown} needs it for a handover. */
+  void leaveUnlessHandingOver() {
+    if (!handsOver()) {
+      hadSession = connection.hasSession();
+      // The reporter forgets its unacknowledged report with the session.
+      reporter.forEachUnacknowledged(unacknowledged::put);
+      leave(true);
+    }
+  }
+
+  private boolean handsOver() {
+    return fencing.timing().hasFailoverTime() && !connection.isClosed();
   }
 
   /**
@@ -185,13 +280,16 @@ final class AgentShutdown {
    * Agent#shutDown}.
    */
   void shutDown(Duration limit, CompletableFuture<Void> done) {
-    if (fencing.timing().hasFailoverTime() && !connection.isClosed()) {
+    if (handsOver()) {
       handOver(limit, done);
       return;
     }
-    ShutdownReport report = newReport.apply(connection.hasSession());
-    reporter.forEachUnacknowledged(report::add);
-    leave(true);
+    // The leader may be waiting for the node's restart, and would keep sending traffic to
+    // containers.
+    ShutdownReport report =
+        newReport.apply(hadSession || runs.stream().anyMatch(AgentShutdown::isAdoptedContainer));
+    unacknowledged.forEach(report::add);
+    unacknowledged.clear();
     endAll(run -> shutDown(run, limit, report), limit)
         .whenComplete((ended, failure) -> loop.execute(() -> report.finish(done)));
   }
@@ -201,7 +299,15 @@ final class AgentShutdown {
    * some time to finish, so that its work does not have to be repeated.
    */
   private CompletionStage<Void> handOver(TaskRun run, Duration limit) {
-    if (!isOfAService(run)) {
+    if (isAdoptedContainer(run)) {
+      return endAdopted(
+          run,
+          limit,
+          (task, end) -> {
+            reporter.add(task, end);
+            reporter.scheduleReport();
+          });
+    } else if (!isOfAService(run)) {
       return retire(run, limit);
     }
     if (run.isOfJob() && run.status().state().isAfter(TaskState.READY) && !run.isOver()) {
@@ -223,7 +329,9 @@ final class AgentShutdown {
    * shutdown report.
    */
   private CompletionStage<Void> shutDown(TaskRun run, Duration limit, ShutdownReport report) {
-    if (!isOfAService(run) || run.isOver()) {
+    if (isAdoptedContainer(run)) {
+      return endAdopted(run, limit, report::add);
+    } else if (!isOfAService(run) || run.isOver()) {
       return retire(run, limit);
     }
     Task task = run.assignment().task();
@@ -232,6 +340,27 @@ final class AgentShutdown {
             ? cause(run, limit)
             : cause(run, limit).because(StopCause.desired(limit, task.status()).reason());
     return stopAndPassOn(run, cause, report::add);
+  }
+
+  /** Checks whether a task's container has been adopted, and the leader has not assigned it yet. */
+  private static boolean isAdoptedContainer(TaskRun run) {
+    return !run.isAssigned() && run.container() instanceof LastingContainer;
+  }
+
+  /** Stops a container that has no assignment yet, and passes on its end if that is verified. */
+  private CompletionStage<Void> endAdopted(
+      TaskRun run, Duration limit, BiConsumer<TaskId, TaskStatus> receiver) {
+    // The exit of a fenced container may have been found on a copy of the machine's disk.
+    boolean verified =
+        !(run.container() instanceof LastingContainer lasting
+            && lasting.isFenced()
+            && !lasting.ranOnThisKernel());
+    if (run.isLive()) {
+      return stopAndPassOn(run, cause(run, limit), verified ? receiver : (task, end) -> {});
+    } else if (verified && !run.isAbandoned()) {
+      receiver.accept(run.id(), run.status());
+    }
+    return retire(run, limit);
   }
 
   /**
@@ -244,6 +373,7 @@ final class AgentShutdown {
             end -> {
               if (!givenUp.contains(run.id())) {
                 receiver.accept(run.id(), end);
+                ends.accept(run.id(), end);
               }
             });
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.PortRoutes;
 import io.swarm4j.model.Ip;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,6 +29,11 @@ public final class PortMap {
   private final Map<Place, Integer> ofTasks = new ConcurrentHashMap<>();
   private volatile Map<Place, Integer> ofServices = Map.of();
   private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
+  private final PortRoutes routes = new PortRoutes(() -> watchers.forEach(Runnable::run));
+
+  static {
+    PortRoutes.install(ports -> ports.routes);
+  }
 
   /** The address and port of a task or service as they appear within the swarm. */
   public record Place(Ip address, int port) {}
@@ -44,7 +50,7 @@ public final class PortMap {
   public @Nullable InetSocketAddress find(Ip address, int port) {
     Place place = new Place(address, port);
     Integer found = ofTasks.getOrDefault(place, ofServices.get(place));
-    return found == null ? null : new InetSocketAddress(MACHINE, found);
+    return found == null ? routes.find(address, port) : new InetSocketAddress(MACHINE, found);
   }
 
   /**

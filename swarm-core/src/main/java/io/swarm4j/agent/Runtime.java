@@ -215,6 +215,27 @@ public interface Runtime extends AutoCloseable {
   }
 
   /**
+   * Returns the tasks that {@link #detach} would leave running. Before it detaches, a node stops
+   * all other tasks gracefully. This method must be cheap, and by default returns an empty set.
+   *
+   * @since 0.11.0
+   */
+  default Set<TaskId> detachableTasks() {
+    return Set.of();
+  }
+
+  /**
+   * Releases this runtime's threads and connections, and leaves its {@linkplain #detachableTasks
+   * detachable tasks} running, so that the node's next process can {@linkplain #recover recover}
+   * them. A later {@link #close} has no effect. The default implementation closes the runtime.
+   *
+   * @since 0.11.0
+   */
+  default void detach() {
+    close();
+  }
+
+  /**
    * Stops and removes all tasks of this runtime. This method is idempotent and returns within a
    * bounded time.
    */

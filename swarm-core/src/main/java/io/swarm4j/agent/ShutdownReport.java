@@ -59,22 +59,21 @@ final class ShutdownReport {
   /**
    * Creates an empty report.
    *
-   * @param connected whether the node had a session when its shutdown began. If not, nothing is
-   *     sent
+   * @param reports whether to send anything
    */
   ShutdownReport(
       NodeId node,
       Loop loop,
       Managers managers,
       NodeMeter meter,
-      boolean connected,
+      boolean reports,
       BiConsumer<TaskId, TaskStatus> onAcknowledged) {
     this.meter = meter;
     this.onAcknowledged = onAcknowledged;
     this.node = node;
     this.loop = loop;
     this.managers = managers;
-    this.failures = connected ? 0 : MAX_FAILURES;
+    this.failures = reports ? 0 : MAX_FAILURES;
   }
 
   /** Queues a task's status for sending. The status is ignored unless it is final. */

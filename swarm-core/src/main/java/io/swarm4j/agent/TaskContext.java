@@ -2,6 +2,7 @@ package io.swarm4j.agent;
 
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.FileTarget;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PayloadVersion;
 import io.swarm4j.model.ScopeId;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param checksImage whether the runtime must check the task's access to its image. If true, the
  *     task may run a private image that the node has pulled only if the task's own scope has also
  *     pulled that image
+ * @param networks the networks on which the task has addresses. This component exists since 0.11.0
  */
 public record TaskContext(
     Task task,
@@ -40,7 +42,38 @@ public record TaskContext(
     NameResolver names,
     String nodeAddress,
     @Nullable ScopeId scope,
-    boolean checksImage) {
+    boolean checksImage,
+    List<Network> networks) {
+
+  /**
+   * Creates the context of a task without the descriptions of its networks.
+   *
+   * @since 0.5.0
+   */
+  public TaskContext(
+      Task task,
+      ServiceSpec service,
+      String name,
+      Map<String, String> env,
+      String hostname,
+      List<TaskFile> files,
+      NameResolver names,
+      String nodeAddress,
+      @Nullable ScopeId scope,
+      boolean checksImage) {
+    this(
+        task,
+        service,
+        name,
+        env,
+        hostname,
+        files,
+        names,
+        nodeAddress,
+        scope,
+        checksImage,
+        List.of());
+  }
 
   /**
    * Creates the context of a task that may run any image that its node has.

@@ -6,6 +6,8 @@ import io.swarm4j.agent.internal.OwnEnd;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
@@ -63,6 +65,7 @@ final class TaskRun {
   private TaskStatus status;
   private boolean stopping;
   private boolean abandoned;
+  private boolean endRecorded;
   private String staleImage = "";
 
   TaskRun(Agent agent, Loop loop, TaskId id) {
@@ -225,6 +228,7 @@ final class TaskRun {
               : new TaskStatus(
                   TaskState.STARTING, loop.now(), "starting", "", null, known.container());
       Container running = Objects.requireNonNull(container);
+      passContext(running, latest);
       // Fetches the container's status if the leader has none. This happens if the node restarted
       // before it could report that status.
       if (known.container() == null) {
@@ -239,6 +243,17 @@ final class TaskRun {
       replaceAtDefect(running);
     }
     agent.changed(this);
+  }
+
+  private void passContext(Container adopted, Assignment latest) {
+    if (adopted instanceof LastingContainer lasting) {
+      try {
+        lasting.resume(new TaskTemplates(agent, latest).context());
+      } catch (InvalidSpecException outdated) {
+        // The container runs with the values that its templates had at its start.
+        LOG.debug("the templates of the adopted task {} cannot be expanded", id, outdated);
+      }
+    }
   }
 
   private void found(ContainerStatus running) {
@@ -502,6 +517,36 @@ final class TaskRun {
   private static <T> @Nullable T valueOf(@Nullable CompletionStage<T> stage) {
     CompletableFuture<T> future = stage == null ? null : stage.toCompletableFuture();
     return future == null || future.isCompletedExceptionally() ? null : future.getNow(null);
+  }
+
+  /** Records that the leader has stored the end of this task. */
+  void endRecorded() {
+    endRecorded = true;
+    if (container instanceof LastingContainer lasting) {
+      lasting.endRecorded();
+    }
+  }
+
+  boolean isEndRecorded() {
+    return endRecorded;
+  }
+
+  /**
+   * Checks whether the task's container is beyond this process, because its runtime is detached.
+   */
+  boolean isDetached() {
+    return container instanceof LastingContainer lasting && lasting.isDetached();
+  }
+
+  /**
+   * Checks whether only a running agent can enforce the task's disconnect policy. Until an adopted
+   * task is assigned, its fencing token is all that is known of that policy.
+   */
+  boolean needsLease() {
+    return assignment == null
+        ? container instanceof LastingContainer lasting && lasting.isFenced()
+        : isFenced()
+            || FenceLabels.policy(assignment.service()) instanceof DisconnectPolicy.StopAfter;
   }
 
   boolean isOfJob() {

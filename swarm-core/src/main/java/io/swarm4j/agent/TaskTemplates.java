@@ -74,7 +74,8 @@ final class TaskTemplates implements Template.Values {
         agent.names(),
         agent.address(),
         assignment.scope(),
-        assignment.checksImage());
+        assignment.checksImage(),
+        assignment.networks());
   }
 
   /**

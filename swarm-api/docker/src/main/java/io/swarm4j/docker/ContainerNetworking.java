@@ -12,9 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the containers of a {@link DockerRuntime} to networks. The default is {@link #bridge()},
- * which uses the engine's default bridge. A data plane with overlay networks provides its own
- * implementation.
+ * Connects the containers of a {@link DockerRuntime} to networks. Pass an implementation to {@link
+ * DockerRuntime.Builder#networking}, which describes the default. A data plane with overlay
+ * networks provides its own implementation.
  *
  * <p>All methods are called on threads that may block. For each task, they are called in the order
  * in which they are declared here. {@link #attach} and {@link #detach} may be called again for the

@@ -1,6 +1,9 @@
 package io.swarm4j.docker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.github.dockerjava.api.model.Event;
+import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.HealthCallback;
@@ -22,29 +25,37 @@ import io.swarm4j.docker.internal.image.ImageDisk;
 import io.swarm4j.docker.internal.image.PulledImages;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.docker.internal.server.Adoption;
+import io.swarm4j.docker.internal.server.ContainerNetworks;
 import io.swarm4j.docker.internal.server.ContainerRemovals;
 import io.swarm4j.docker.internal.server.EngineAudit;
 import io.swarm4j.docker.internal.server.EngineVolumes;
 import io.swarm4j.docker.internal.server.ManagedContainers;
+import io.swarm4j.docker.internal.server.NamedNetworking;
 import io.swarm4j.docker.internal.server.NodeClaim;
 import io.swarm4j.docker.internal.server.NodeEngines;
 import io.swarm4j.docker.internal.server.OwnedContainers;
+import io.swarm4j.docker.internal.server.RoutesToContainers;
 import io.swarm4j.docker.internal.server.ServerTools;
+import io.swarm4j.docker.internal.server.SharedNetworks;
 import io.swarm4j.docker.internal.server.SocketMounts;
 import io.swarm4j.docker.internal.server.StartFailures;
+import io.swarm4j.docker.internal.server.SwarmOnEngine;
 import io.swarm4j.docker.internal.server.TaskFiles;
+import io.swarm4j.docker.internal.server.TransientObjects;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec.LogDriver;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +68,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -71,7 +83,7 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * Swarm swarm =
  *     Swarm.builder()
- *         .runtime("w1", (node, time, loop) -> DockerRuntime.builder(time, node.name()).build())
+ *         .runtime(DockerRuntime.factory(docker -> docker.pull(PullPolicy.ALWAYS)))
  *         .start();
  * }</pre>
  *
@@ -114,11 +126,16 @@ public final class DockerRuntime implements Runtime {
   private final RetryQueue removalCalls;
   private final ServerTools server;
   private final ManagedContainers managed;
+  private final @Nullable TransientObjects transients;
 
   private final AtomicBoolean collecting = new AtomicBoolean();
 
+  /** Ends an adoption that is in progress when the runtime is closed or detached. */
+  private final CompletableFuture<List<Container>> released = new CompletableFuture<>();
+
   private volatile boolean recoveryBegun;
   private volatile boolean recovering;
+  private volatile boolean recovered;
 
   private DockerRuntime(Builder builder, ContainerTools tools, PulledImages pulled) {
     String owner = builder.owner;
@@ -131,7 +148,10 @@ public final class DockerRuntime implements Runtime {
     this.pulled = pulled;
     this.admission = builder.admission;
     TaskFiles files = new TaskFiles(engine.address(), description.identity(), owner);
-    ContainerNetworking networking = builder.networking.apply(engine);
+    SwarmOnEngine swarm = builder.swarm;
+    this.transients = swarm == null ? null : new TransientObjects(tools, swarm.lasting());
+    Map<String, String> labels = transients == null ? Map.of() : transients.labels();
+    ContainerNetworks networks = builder.networks(tools, labels);
     LogRotation rotation = builder.logRotation;
     SocketMounts socket = builder.socket == null ? null : builder.socket.mounts();
     this.watch = new EngineWatch(engine, builder.signsOfLife, loop, work, new Followed());
@@ -146,16 +166,18 @@ public final class DockerRuntime implements Runtime {
                 new NodeClaim(owner, description.identity()),
                 engine,
                 files,
-                networking,
+                networks.networking(),
                 description::settings,
                 () -> logDriver(rotation),
-                socket),
+                socket,
+                labels,
+                swarm != null),
             new BlockingRetries(watch, time.newChance()),
             signals,
             inspections,
             new ContainerRemovals(tools.onEngine()::remove, removalCalls, loop),
             files,
-            networking,
+            networks,
             startFailures,
             Map.copyOf(builder.callbacks));
     this.managed = new ManagedContainers(server);
@@ -209,6 +231,29 @@ public final class DockerRuntime implements Runtime {
    */
   public static Builder builder(Time time, String owner) {
     return new Builder(time, owner);
+  }
+
+  /**
+   * Returns the runtime of {@link io.swarm4j.Swarm.Builder#docker()} with other options. Pass it to
+   * {@link io.swarm4j.Swarm.Builder#runtime(RuntimeFactory)}.
+   *
+   * <p>The default engine is that of the docker CLI. In an embedded swarm, each node appends its
+   * name to the {@linkplain Builder#owner owner}, which is the swarm's id by default, and to the
+   * name of the {@linkplain Builder#imageRecord image record}. For a {@code SwarmNode}, the default
+   * owner is the node's name, and published ports need an engine on the node's machine.
+   *
+   * @param options changes the options. It must not call {@link Builder#build}
+   * @return a factory that any number of swarms can use
+   * @since 0.11.0
+   */
+  public static RuntimeFactory factory(Consumer<Builder> options) {
+    return new DockerFactory(Objects.requireNonNull(options, "options"));
+  }
+
+  /** Removes what swarms without a data directory have left on the engine. This method blocks. */
+  void removeLeftoversOfDeadSwarms() {
+    Objects.requireNonNull(transients)
+        .removeDead(Objects.requireNonNull(server.networks().shared()));
   }
 
   @Override
@@ -348,12 +393,18 @@ public final class DockerRuntime implements Runtime {
             adoption::scanContainers,
             () -> true)
         .whenComplete((done, failure) -> recovering = false)
-        .thenCompose(Adoption::result);
+        .thenCompose(Adoption::result)
+        .thenApply(
+            containers -> {
+              recovered = true;
+              return containers;
+            })
+        .applyToEither(released, containers -> containers);
   }
 
-  /** Returns whether {@link #recover} has been called. */
-  boolean hasBegunRecovery() {
-    return recoveryBegun;
+  /** Returns whether {@link #recover} has found all containers from the node's previous run. */
+  boolean hasRecovered() {
+    return recovered;
   }
 
   // --- Engine events ---
@@ -421,22 +472,35 @@ public final class DockerRuntime implements Runtime {
         () -> managed.removeAll(keeps),
         this::release,
         last,
-        () -> server.owned().claim().release(keeps || !recoveryBegun));
+        () -> server.owned().claim().release(keeps || !recovered));
+  }
+
+  @Override
+  public Set<TaskId> detachableTasks() {
+    return managed.allTasks();
   }
 
   /**
    * Disconnects from the engine and leaves the containers running. Further calls to this method or
    * to {@link #close()} have no effect.
    */
+  @Override
   public void detach() {
+    NodeEngines.remove(engine);
     if (managed.shut()) {
+      managed.detach();
       release();
       server.owned().claim().release(true);
     }
   }
 
   private void release() {
+    released.complete(List.of());
     watch.close();
+    server.networks().close();
+    if (transients != null) {
+      transients.close(!managed.tasks().isEmpty() || watch.outage().isPresent());
+    }
     server.common().close();
     server.cleanup().close();
   }
@@ -455,12 +519,12 @@ public final class DockerRuntime implements Runtime {
     private final Time time;
     private String owner;
     private final Map<String, HealthCallback> callbacks = new TreeMap<>();
-    private EngineAddress address = EngineAddress.LOCAL;
+    private Supplier<EngineAddress> address = () -> EngineAddress.LOCAL;
     private PullPolicy pull = PullPolicy.MISSING;
     private RegistryCredentials credentials = RegistryCredentials.STORED;
     private AdmissionPolicy admission = AdmissionPolicy.STANDARD;
-    private Function<EngineConnection, ContainerNetworking> networking =
-        engine -> ContainerNetworking.bridge();
+    private @Nullable Function<EngineConnection, ContainerNetworking> networking;
+    private @Nullable SwarmOnEngine swarm;
     private Duration answerLimit = EngineConnection.DEFAULT_ANSWER_LIMIT;
     private Duration signsOfLife = Duration.ofSeconds(5);
     private @Nullable LogRotation logRotation;
@@ -495,9 +559,17 @@ public final class DockerRuntime implements Runtime {
       return this;
     }
 
-    /** Sets the address of the engine. The default is {@link EngineAddress#LOCAL}. */
+    /**
+     * Sets the address of the engine. The default is {@link EngineAddress#LOCAL}, or the engine of
+     * the docker CLI in {@link DockerRuntime#factory}.
+     */
     public Builder engine(EngineAddress newAddress) {
-      address = newAddress;
+      return engineBy(() -> newAddress);
+    }
+
+    /** Sets a source of the engine's address, which is asked when the runtime connects. */
+    Builder engineBy(Supplier<EngineAddress> source) {
+      address = source;
       return this;
     }
 
@@ -569,8 +641,9 @@ public final class DockerRuntime implements Runtime {
     }
 
     /**
-     * Sets how containers are connected to networks. The default is {@link
-     * ContainerNetworking#bridge()}, which uses the engine's default bridge.
+     * Sets how containers are connected to networks. By default, a container is on the engine's
+     * default bridge, except with {@link DockerRuntime#factory}. It also joins a network of the
+     * engine for each of its task's networks, unless it can reach the swarm's name servers.
      */
     public Builder networking(ContainerNetworking how) {
       return networkingBy(engine -> how);
@@ -675,16 +748,64 @@ public final class DockerRuntime implements Runtime {
      * @throws UnavailableException if the engine does not answer, or is older than Docker 19.03
      */
     public DockerRuntime build() {
-      PulledImages pulled = new PulledImages(imageRecord);
-      ContainerTools tools =
-          new ContainerTools(
-              time, EngineConnection.open(address, answerLimit), pull, credentials, pulled);
+      return build(new PulledImages(imageRecord), connect());
+    }
+
+    EngineConnection connect() {
+      return EngineConnection.open(address.get(), answerLimit);
+    }
+
+    /**
+     * Returns the runtime of {@code docker()} for one node, and takes over the connection.
+     *
+     * @param node the name that distinguishes the node's owner and image record from those of the
+     *     swarm's other nodes, or null if these options belong to one node
+     * @param ownerIfUnset replaces the owner {@link DockerFactory#UNSET}
+     */
+    synchronized DockerRuntime build(
+        EngineConnection engine, SwarmOnEngine ofNode, @Nullable String node, String ownerIfUnset) {
+      String common = owner;
+      owner =
+          (common.equals(DockerFactory.UNSET) ? ownerIfUnset : common)
+              + (node == null ? "" : "/" + node);
+      swarm = ofNode;
+      try {
+        Path record =
+            imageRecord == null || node == null
+                ? imageRecord
+                : imageRecord.resolveSibling(
+                    imageRecord.getFileName() + "." + URLEncoder.encode(node, UTF_8));
+        return build(Closeables.startOrUndo(() -> new PulledImages(record), engine::close), engine);
+      } finally {
+        owner = common;
+      }
+    }
+
+    private DockerRuntime build(PulledImages pulled, EngineConnection engine) {
+      ContainerTools tools = new ContainerTools(time, engine, pull, credentials, pulled);
       try {
         return new DockerRuntime(this, tools, pulled);
       } catch (RuntimeException failure) {
         tools.close();
         throw failure;
       }
+    }
+
+    private ContainerNetworks networks(ContainerTools tools, Map<String, String> labels) {
+      ContainerNetworking chosen = networking == null ? null : networking.apply(tools.engine());
+      if (swarm == null && chosen != null) {
+        return new ContainerNetworks(chosen, null, null);
+      }
+      SharedNetworks shared = new SharedNetworks(tools, owner, labels);
+      return swarm == null
+          ? new ContainerNetworks(NamedNetworking.besideBridge(shared), shared, null)
+          : new ContainerNetworks(
+              chosen == null
+                  ? NamedNetworking.alone(shared, swarm, tools.engine().isPodman())
+                  : chosen,
+              shared,
+              new RoutesToContainers(
+                  tools, shared, swarm, owner, labels, pull != PullPolicy.NEVER));
     }
   }
 }

@@ -215,14 +215,13 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   /**
    * Disconnects from the engine and stops managing the kernel's configuration, as if this process
    * had died. The containers keep running, and traffic is routed as before. Closing the node
-   * afterwards removes nothing.
+   * afterwards removes nothing. To redeploy a {@code SwarmNode}, call its {@code detach} instead,
+   * which also asks the managers to wait.
    */
   public void detach() {
     KernelRuntime open = runtime;
     if (open != null) {
-      open.ownsHost = false;
-      open.docker.detach();
-      open.session.detach();
+      open.detach();
     }
   }
 
@@ -357,14 +356,23 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     }
 
     @Override
+    public void detach() {
+      ownsHost = false;
+      docker.detach();
+      session.detach();
+    }
+
+    @Override
     public void close() {
       docker.close(this::endSession);
     }
 
     private void endSession() {
-      // If the node's start has failed before it took over the containers of an earlier process,
-      // the kernel's configuration stays, because those containers still need it.
-      if (ownsHost && (docker.hasBegunRecovery() || !foundContainers)) {
+      // The kernel's configuration stays while a container may need it. That is so if the node has
+      // not taken over all containers of an earlier process, or could not stop one of its own.
+      if (ownsHost
+          && (docker.hasRecovered() || !foundContainers)
+          && !docker.managed().mayRunAny()) {
         session.leave();
         docker.managed().server().owned().claim().leaveKernel();
       } else {

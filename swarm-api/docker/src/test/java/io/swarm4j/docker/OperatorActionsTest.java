@@ -14,6 +14,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.store.View;
 import io.swarm4j.testing.DockerHosts;
+import io.swarm4j.testing.Polling;
 import io.swarm4j.testing.TestTask;
 import io.swarm4j.time.RealTime;
 import java.io.IOException;

@@ -17,6 +17,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.EngineAction;
 import io.swarm4j.testing.DockerHosts.Host;
+import io.swarm4j.testing.Polling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

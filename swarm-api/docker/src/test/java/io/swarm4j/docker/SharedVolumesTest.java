@@ -11,6 +11,7 @@ import io.swarm4j.model.Mount;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.testing.DockerHosts;
+import io.swarm4j.testing.Polling;
 import io.swarm4j.testing.TestTask;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;

@@ -1,6 +1,7 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.RuntimeFactory;
+import io.swarm4j.agent.PortMap;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.View;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A factory for runtimes that run the tasks of all nodes of an embedded swarm on one container
- * engine. The JVM reaches the containers only through the engine's API, and maps their ports to
- * ports of 127.0.0.1. The artifact {@code swarm-docker} implements this interface.
+ * engine. The nodes share 127.0.0.1, and a {@link PortMap} leads to the ports of the containers.
+ * The artifact {@code swarm-docker} implements this interface for tests and for applications.
  */
 public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
 
@@ -29,6 +30,19 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
      * @param stacks the stacks whose images {@link #prepareImages} pulls or builds
      */
     ContainerRuntimes runtimes(Time time, List<Stack> stacks);
+
+    /** Returns the factory of {@code Swarm.Builder.docker()}. */
+    RuntimeFactory docker();
+  }
+
+  /** A factory that an embedded swarm replaces by runtimes of its own. */
+  interface ForApplications extends RuntimeFactory {
+    /**
+     * Returns the factory for one swarm. No resources are opened until {@link #connect}.
+     *
+     * @param lasting whether the swarm has a data directory
+     */
+    ContainerRuntimes forSwarm(Time time, boolean lasting);
   }
 
   /**
@@ -61,10 +75,11 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
    * Waits for the connection that {@link #connect} has begun. This method must be called before a
    * runtime is created.
    *
+   * @param ports the map of the swarm's load balancer, or null if there is none
    * @param faults applies network faults between containers, or is null if faults are disabled
    * @throws UnavailableException if no engine answers
    */
-  void begin(Supplier<View> views, @Nullable PacketFaults faults);
+  void begin(Supplier<View> views, @Nullable PortMap ports, @Nullable PacketFaults faults);
 
   /**
    * Pulls or builds the images that no node has registered as a program or as Java code. This
@@ -72,15 +87,28 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
    *
    * @throws UnavailableException if an image cannot be obtained. The message names the service
    */
-  void prepareImages();
+  default void prepareImages() {}
+
+  /**
+   * Checks whether these are the runtimes of {@code docker()}, whose containers can outlast the
+   * JVM.
+   */
+  default boolean isForApplications() {
+    return false;
+  }
 
   /** Returns the record of lost helper containers. It can be requested before {@link #connect}. */
-  Losses losses();
+  default Losses losses() {
+    return Losses.NONE;
+  }
 
   /** Shortens the default grace period of containers, because the swarm is about to close. */
-  void prepareToClose();
+  default void prepareToClose() {}
 
-  /** Removes all containers, networks and volumes. Must be called after the runtimes are closed. */
+  /**
+   * Releases what the runtimes share, which for tests includes the volumes. Must be called after
+   * the runtimes are closed.
+   */
   @Override
   void close();
 }

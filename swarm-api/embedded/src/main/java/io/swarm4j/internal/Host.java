@@ -498,6 +498,13 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     close(closeLimit(this::known));
   }
 
+  /** Closes the swarm and leaves its containers running, unless this host belongs to a scope. */
+  public void detach() {
+    if (whole == this) {
+      nodes.detach(closeLimit(this::known));
+    }
+  }
+
   /**
    * Returns {@link #CLOSE_LIMIT}, or more if a declared worker has a long stop grace period. The
    * limit is half as long again as that period, because a closing member asks a run to stop after

@@ -115,4 +115,14 @@ public interface NodeAccess {
     facade.withdrawCalls();
     facade.release();
   }
+
+  /**
+   * Closes the swarm and leaves its containers running.
+   *
+   * @param limit the longest grace period for the tasks that must stop
+   */
+  default void detach(Duration limit) {
+    throw new ConflictException(
+        "only a swarm that Swarm.builder() has started can be detached; for a node, call SwarmNode.detach");
+  }
 }

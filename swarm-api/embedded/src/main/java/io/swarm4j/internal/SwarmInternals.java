@@ -16,6 +16,11 @@ public final class SwarmInternals {
     hosts = accessor;
   }
 
+  /** Checks whether a swarm stores its state in a data directory. */
+  public static boolean hasDataDirectory(Swarm swarm) {
+    return Objects.requireNonNull(hosts).apply(swarm).options().dataDirectory() != null;
+  }
+
   /** Returns the losses that the containers of a swarm have suffered. */
   public static Losses lossesOf(Swarm swarm) {
     return Objects.requireNonNull(hosts).apply(swarm).options().losses();

@@ -18,7 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The options of a swarm, as set on its builder. */
@@ -77,17 +78,33 @@ public record SwarmOptions(
         .toList();
   }
 
-  /** Returns the factory that runs containers for all nodes, if the builder has asked for it. */
-  public Optional<ContainerRuntimes> containers() {
-    return addedRuntimes.stream()
+  /** Returns the factories that run containers on an engine for several nodes. */
+  public List<ContainerRuntimes> containers() {
+    return Stream.concat(addedRuntimes.stream(), new TreeMap<>(runtimeOf).values().stream())
         .filter(ContainerRuntimes.class::isInstance)
         .map(ContainerRuntimes.class::cast)
-        .findFirst();
+        .toList();
+  }
+
+  /** Checks whether the swarm runs the containers of {@code docker()}. */
+  public boolean usesDocker() {
+    return containers().stream().anyMatch(ContainerRuntimes::isForApplications);
+  }
+
+  /**
+   * Checks whether all tasks are containers of {@code docker()}. The engine's networks then carry
+   * all traffic between tasks.
+   */
+  public boolean usesOnlyDocker() {
+    return usesDocker()
+        && runtime == null
+        && images.names().isEmpty()
+        && containers().size() == addedRuntimes.size() + runtimeOf.size();
   }
 
   /** Returns the losses of the swarm's containers, of which a swarm without containers has none. */
   public Losses losses() {
-    return containers().map(ContainerRuntimes::losses).orElse(Losses.NONE);
+    return containers().stream().findFirst().map(ContainerRuntimes::losses).orElse(Losses.NONE);
   }
 
   /**

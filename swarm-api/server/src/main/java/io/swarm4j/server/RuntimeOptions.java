@@ -2,6 +2,7 @@ package io.swarm4j.server;
 
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.docker.ContainerNetworking;
 import io.swarm4j.docker.DockerRuntime;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.KernelDocker;
@@ -181,6 +182,7 @@ final class RuntimeOptions {
           (options, time, loop) ->
               withCommonOptions(DockerRuntime.builder(time, owner(data)), data)
                   .engine(engine)
+                  .networking(ContainerNetworking.bridge())
                   .swarmSocket(socket)
                   .build());
     }

@@ -12,11 +12,13 @@ import org.springframework.beans.factory.BeanCurrentlyInCreationException;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -77,9 +79,21 @@ public class SwarmAutoConfiguration {
     beans.getBeanProvider(Workers.class).orderedStream().forEach(builder::declare);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     TrainingRun training = TrainingRun.of(beans);
-    return training == null
-        ? builder.start()
-        : training.start(directory -> builder.dataDirectory(directory).start(), Swarm::close);
+    if (training != null) {
+      // A training run builds an image, where there is no container engine.
+      return training.start(directory -> builder.dataDirectory(directory).start(), Swarm::close);
+    }
+    Swarm swarm = (settings.docker() ? builder.docker() : builder).start();
+    if (settings.detach()) {
+      beans.getBean(SwarmDetacher.class).detachAtEnd(swarm);
+    }
+    return swarm;
+  }
+
+  @Bean
+  @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+  static SwarmDetacher swarmDetacher() {
+    return new SwarmDetacher();
   }
 
   /** Passes each {@link JvmImage} bean to {@code register}, together with its bean name. */

@@ -197,6 +197,16 @@ class SwarmClusterAutoConfiguration {
             "a directory that only this member uses")
         .that(swarm.managers() == 1, "managers", swarm.managers(), alone)
         .that(swarm.workers() == 0, "workers", swarm.workers(), alone)
+        .that(
+            !swarm.docker(),
+            "docker",
+            true,
+            "no value; for containers on several machines, set KernelDocker as the runtime in a Consumer<SwarmNodeBuilder>")
+        .that(
+            !swarm.detach(),
+            "detach",
+            true,
+            "no value; to keep a member's containers, call SwarmNode.detach before the application ends")
         .orThrow();
   }
 

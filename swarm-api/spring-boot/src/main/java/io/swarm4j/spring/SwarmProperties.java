@@ -3,6 +3,7 @@ package io.swarm4j.spring;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -17,6 +18,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     the state only in memory
  * @param publishOnLocalhost whether published ports are also opened on 127.0.0.1; the default is
  *     true
+ * @param docker whether images that are not beans run as containers, as with {@link
+ *     io.swarm4j.Swarm.Builder#docker()}; the default is false. This component exists since 0.11.0
+ * @param detach whether the containers keep running when the application ends, as with {@link
+ *     io.swarm4j.Swarm#detach()}; the default is false. This component exists since 0.11.0
  * @since 0.2.0
  */
 @ConfigurationProperties("swarm4j")
@@ -25,4 +30,40 @@ public record SwarmProperties(
     @DefaultValue("1") int managers,
     @DefaultValue("0") int workers,
     @Nullable Path dataDirectory,
-    @DefaultValue("true") boolean publishOnLocalhost) {}
+    @DefaultValue("true") boolean publishOnLocalhost,
+    @DefaultValue("false") boolean docker,
+    @DefaultValue("false") boolean detach) {
+
+  /**
+   * Creates the properties. Spring binds them through this constructor.
+   *
+   * @param name the name of the swarm
+   * @param managers the number of manager nodes
+   * @param workers the number of worker nodes
+   * @param dataDirectory the directory in which the state is stored, or null
+   * @param publishOnLocalhost whether published ports are also opened on 127.0.0.1
+   * @param docker whether images that are not beans run as containers
+   * @param detach whether the containers keep running when the application ends
+   * @since 0.11.0
+   */
+  @ConstructorBinding
+  public SwarmProperties {}
+
+  /**
+   * Creates the properties of a swarm without containers.
+   *
+   * @param name the name of the swarm
+   * @param managers the number of manager nodes
+   * @param workers the number of worker nodes
+   * @param dataDirectory the directory in which the state is stored, or null
+   * @param publishOnLocalhost whether published ports are also opened on 127.0.0.1
+   */
+  public SwarmProperties(
+      String name,
+      int managers,
+      int workers,
+      @Nullable Path dataDirectory,
+      boolean publishOnLocalhost) {
+    this(name, managers, workers, dataDirectory, publishOnLocalhost, false, false);
+  }
+}

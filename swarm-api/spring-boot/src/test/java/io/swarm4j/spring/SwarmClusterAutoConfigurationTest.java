@@ -4,8 +4,11 @@ import static io.swarm4j.node.TestCluster.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.RuntimeFactory;
 import io.swarm4j.Swarm;
+import io.swarm4j.agent.internal.ForwardingRuntime;
 import io.swarm4j.agent.jvm.JvmImage;
+import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
@@ -17,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -225,6 +229,62 @@ class SwarmClusterAutoConfigurationTest {
   void aNumberOrFlagThatCannotBeReadIsNamed(String setting) {
     assertThatThrownBy(() -> start("swarm4j." + setting))
         .hasStackTraceContaining("'swarm4j." + setting.substring(0, setting.indexOf('=')) + "'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"docker", "detach"})
+  void aMemberRefusesThePropertiesForContainersOnOneMachine(String name) {
+    assertThatThrownBy(
+            () ->
+                start(
+                    "swarm4j." + name + "=true",
+                    "swarm4j.cluster.members=127.0.0.1:1",
+                    "swarm4j.cluster.secret=a secret that is long enough for a test",
+                    "swarm4j.data-directory=" + root))
+        .rootCause()
+        .hasMessageContainingAll(name, "no value");
+  }
+
+  @Test
+  void theDockerPropertyNeedsItsArtifact() {
+    assertThatThrownBy(() -> start("swarm4j.docker=true"))
+        .hasStackTraceContaining("io.swarm4j:swarm-docker");
+  }
+
+  @Test
+  void theDetachPropertyNeedsADataDirectory() {
+    assertThatThrownBy(() -> start("swarm4j.detach=true"))
+        .rootCause()
+        .hasMessageContainingAll("data-directory", "swarm4j.detach");
+  }
+
+  @Test
+  void theDetachPropertyDetachesTheRuntimeWhenTheContextCloses() {
+    List<String> ends = new CopyOnWriteArrayList<>();
+    RuntimeFactory runtime =
+        (node, time, loop) ->
+            new ForwardingRuntime(JvmRuntime.builder(time).build()) {
+              @Override
+              public void detach() {
+                ends.add("detach");
+                super.detach();
+              }
+
+              @Override
+              public void close() {
+                ends.add("close");
+                super.close();
+              }
+            };
+    try (var context = new AnnotationConfigApplicationContext()) {
+      TestPropertyValues.of("swarm4j.detach=true", "swarm4j.data-directory=" + root)
+          .applyTo(context);
+      context.registerBean(SwarmCustomizer.class, () -> builder -> builder.runtime(runtime));
+      context.register(SwarmAutoConfiguration.class);
+      context.refresh();
+    }
+
+    assertThat(ends).startsWith("detach");
   }
 
   @Test

@@ -106,6 +106,16 @@ public abstract class ForwardingRuntime implements Runtime {
   }
 
   @Override
+  public Set<TaskId> detachableTasks() {
+    return runtime.detachableTasks();
+  }
+
+  @Override
+  public void detach() {
+    runtime.detach();
+  }
+
+  @Override
   public void close() {
     runtime.close();
   }

@@ -1,6 +1,7 @@
 package io.swarm4j.agent.internal;
 
 import io.swarm4j.agent.Container;
+import io.swarm4j.agent.TaskContext;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -38,6 +39,17 @@ public interface LastingContainer extends Container {
    * that the stop has caused as the task's own result.
    */
   void endRecorded();
+
+  /** Passes an adopted container the context of its task, which health callbacks receive. */
+  default void resume(TaskContext task) {}
+
+  /**
+   * Checks whether the container's runtime has been detached. This process can then neither stop
+   * the container nor learn of its end.
+   */
+  default boolean isDetached() {
+    return false;
+  }
 
   /** Checks whether an adopted container belongs to a fenced task. */
   default boolean isFenced() {

@@ -24,8 +24,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +54,7 @@ public final class CompositeRuntime implements Runtime {
     try {
       parts.forEach(part -> made.add(part.get()));
     } catch (RuntimeException failure) {
-      closeAll(made);
+      endAll(made, Runtime::close);
       throw failure;
     }
     return made.size() == 1 ? made.get(0) : new CompositeRuntime(made);
@@ -205,17 +207,29 @@ public final class CompositeRuntime implements Runtime {
   }
 
   @Override
-  public void close() {
-    closeAll(runtimes);
+  public Set<TaskId> detachableTasks() {
+    return runtimes.stream()
+        .flatMap(runtime -> runtime.detachableTasks().stream())
+        .collect(Collectors.toSet());
   }
 
-  /** Closes every runtime, even if closing an earlier runtime throws. */
-  private static void closeAll(List<Runtime> open) {
+  @Override
+  public void detach() {
+    endAll(runtimes, Runtime::detach);
+  }
+
+  @Override
+  public void close() {
+    endAll(runtimes, Runtime::close);
+  }
+
+  /** Ends every runtime, even if an earlier runtime throws. */
+  private static void endAll(List<Runtime> open, Consumer<Runtime> end) {
     if (!open.isEmpty()) {
       try {
-        open.get(0).close();
+        end.accept(open.get(0));
       } finally {
-        closeAll(open.subList(1, open.size()));
+        endAll(open.subList(1, open.size()), end);
       }
     }
   }

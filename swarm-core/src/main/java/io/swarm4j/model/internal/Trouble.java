@@ -25,6 +25,9 @@ public record Trouble(Cause cause, String message) {
   public enum Cause {
     /** The node's own calls, callbacks or watches make no progress for an unknown reason. */
     STALLED(Effect.REPORTED),
+
+    /** The node was prepared for a restart, and its process has outlasted the announced wait. */
+    RESTART_OVERDUE(Effect.REPORTED),
     ADDRESS(Effect.ABSENT),
     REMOVED(Effect.ABSENT),
     NO_LEADER(Effect.ABSENT),

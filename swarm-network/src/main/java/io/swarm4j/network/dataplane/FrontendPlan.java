@@ -1,6 +1,7 @@
 package io.swarm4j.network.dataplane;
 
 import io.swarm4j.agent.PortMap;
+import io.swarm4j.agent.internal.PortRoutes;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
@@ -40,6 +41,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -221,10 +223,46 @@ public final class FrontendPlan {
     }
     if (place.kind() == ServiceFrontend.Kind.HOST
         && !ofOneNode.add(place.protocol() + " " + binds)) {
-      conflictingHostPorts.add(place);
+      if (!shareHostPort(place, frontend(place, how, binds, null))) {
+        conflictingHostPorts.add(place);
+      }
     } else {
       frontends.add(frontend(place, how, binds, null));
     }
+  }
+
+  /**
+   * Adds a node's containers to the host port that their service already has on another node with
+   * the same address. The nodes of {@code docker()} stand for one machine, so the port leads to the
+   * service's containers on that machine.
+   *
+   * @return false if the port belongs to another service, or the swarm has no {@link PortRoutes}
+   */
+  private boolean shareHostPort(ServiceFrontend place, Frontend further) {
+    if (ports == null || !PortRoutes.of(ports).isInUse()) {
+      return false;
+    }
+    for (int i = 0; i < frontends.size(); i++) {
+      Frontend open = frontends.get(i);
+      if (open.id().endsWith("/" + place.service())
+          && open.protocol() == further.protocol()
+          && open.binds().equals(further.binds())) {
+        List<Backend> all =
+            Stream.concat(open.backends().stream(), further.backends().stream()).toList();
+        frontends.set(
+            i,
+            new Frontend(
+                open.id(),
+                open.binds(),
+                open.protocol(),
+                open.algorithm(),
+                open.proxyProtocol(),
+                all,
+                open.options()));
+        return true;
+      }
+    }
+    return false;
   }
 
   private @Nullable NodeId firstLocalNode() {
@@ -329,7 +367,9 @@ public final class FrontendPlan {
   private List<InetSocketAddress> binds(ServiceFrontend place, Map<NodeId, String> addresses) {
     List<InetSocketAddress> binds = new ArrayList<>();
     Ip address = place.address();
-    if (address != null && ports != null) {
+    if (address != null && ports != null && !machine.held().test(address)) {
+      return List.of(); // No task of this machine calls virtual addresses.
+    } else if (address != null && ports != null) {
       InetSocketAddress reserved = ports.reserved(address, place.port());
       binds.add(reserved == null ? new InetSocketAddress(ports.machine(), 0) : reserved);
     } else if (address != null) {
@@ -387,7 +427,7 @@ public final class FrontendPlan {
       if (!held) {
         foreignBackends++;
       }
-      if (at != null && (held || isReportedAddress(backend))) {
+      if (at != null && (held || ports != null || isReportedAddress(backend))) {
         backends.add(
             new Backend(backend.task().toString(), at, backend.node().equals(node), weight));
       }

@@ -26,18 +26,24 @@ import org.jspecify.annotations.Nullable;
  * @param planes the data planes that the nodes' runtimes provide
  * @param carried the address ranges within which all subnets must lie if the swarm uses the
  *     user-space data plane. The list is empty if the swarm uses another data plane or none
+ * @param onEngine whether all tasks are containers on networks of their engine, which isolates them
  */
 public record NetworkSurroundings(
-    List<Subnet> foreignRoutes, List<NodeNetwork> planes, List<Subnet> carried) {
+    List<Subnet> foreignRoutes, List<NodeNetwork> planes, List<Subnet> carried, boolean onEngine) {
   public static final NetworkSurroundings NONE =
       new NetworkSurroundings(List.of(), List.of(), List.of());
+
+  public NetworkSurroundings(
+      List<Subnet> foreignRoutes, List<NodeNetwork> planes, List<Subnet> carried) {
+    this(foreignRoutes, planes, carried, false);
+  }
 
   /**
    * Returns a copy that allows networks only within the given address ranges. It is used when the
    * swarm has a user-space data plane, which supports no other addresses.
    */
-  public NetworkSurroundings withCarried(List<Subnet> ranges) {
-    return new NetworkSurroundings(foreignRoutes, planes, ranges);
+  public NetworkSurroundings withCarried(List<Subnet> ranges, boolean onlyContainers) {
+    return new NetworkSurroundings(foreignRoutes, planes, ranges, onlyContainers);
   }
 
   /**
@@ -165,8 +171,8 @@ public record NetworkSurroundings(
    */
   public Optional<String> isolationWarning(NetworkSpec spec) {
     // For the containers of a test, the engine carries the network and isolates it.
-    boolean onEngine = !EngineOptions.OfNetwork.of(spec.labels()).key().isEmpty();
-    return spec.internal() && !carried.isEmpty() && !onEngine
+    boolean isolated = onEngine || !EngineOptions.OfNetwork.of(spec.labels()).key().isEmpty();
+    return spec.internal() && !carried.isEmpty() && !isolated
         ? Optional.of(
             "network "
                 + spec.name()

@@ -56,12 +56,22 @@ public record NetworksApi(Host host) implements Networks {
     return host.submit(tx -> create(tx, spec, host.ids().network()));
   }
 
+  @Override
+  public Network apply(NetworkSpec spec) {
+    return host.join(applyAsync(spec));
+  }
+
+  @Override
+  public CompletionStage<Network> applyAsync(NetworkSpec spec) {
+    return host.submit(tx -> apply(tx, spec, host.ids().network()));
+  }
+
   /** Creates a network, unless a network with the same name and spec already exists. */
-  public void apply(Transaction tx, NetworkSpec spec, NetworkId id) {
+  public Network apply(Transaction tx, NetworkSpec spec, NetworkId id) {
     Network present = tx.networkNamed(spec.name());
-    if (present == null || !AdmissionRun.wouldBecome(spec, present)) {
-      create(tx, spec, id);
-    }
+    return present != null && AdmissionRun.wouldBecome(spec, present)
+        ? present
+        : create(tx, spec, id);
   }
 
   private Network create(Transaction tx, NetworkSpec spec, NetworkId id) {

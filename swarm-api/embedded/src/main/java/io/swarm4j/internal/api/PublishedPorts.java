@@ -2,6 +2,7 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PortSpec;
@@ -9,6 +10,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.endpoint.BindAddresses;
 import io.swarm4j.store.View;
 import java.net.URI;
 import java.util.Comparator;
@@ -127,10 +129,21 @@ record PublishedPorts(View view, Service service, Set<String> running) {
    * node's address. If the port is bound only to specific IP addresses and the node's address is
    * not among them, the first of them is returned.
    */
-  private static String host(Node node, PortSpec port) {
+  private String host(Node node, PortSpec port) {
     String own = node.status().address();
-    List<String> addresses = port.bind().stream().filter(PublishedPorts::isOneAddress).toList();
-    return addresses.isEmpty() || addresses.size() < port.bind().size() || addresses.contains(own)
+    // The nodes of an embedded swarm have the interfaces of this machine.
+    List<String> binds =
+        running.isEmpty()
+            ? port.bind()
+            : port.bind().stream()
+                .flatMap(
+                    bind ->
+                        BindAddresses.of(bind, BindAddresses::ofThisMachine).stream()
+                            .sorted(Comparator.comparing(address -> !address.isV4())))
+                .map(Ip::toString)
+                .toList();
+    List<String> addresses = binds.stream().filter(PublishedPorts::isOneAddress).toList();
+    return addresses.isEmpty() || addresses.size() < binds.size() || addresses.contains(own)
         ? own
         : addresses.get(0);
   }

@@ -99,12 +99,20 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
    * Creates the secret or config if it does not exist, and otherwise adds a version unless the
    * latest version already has this spec.
    */
-  public void apply(Transaction tx, S spec, Ids ids) {
+  public T apply(Transaction tx, S spec, Ids ids) {
     T last = latest(tx, nameOf(spec));
     S wanted = last == null ? spec : inStack(spec, StackOwnership.of(last));
-    if (last == null || !AdmissionRun.wouldBecome(wanted, last)) {
-      put(tx, wanted, last, ids);
-    }
+    return last != null && AdmissionRun.wouldBecome(wanted, last)
+        ? last
+        : put(tx, wanted, last, ids);
+  }
+
+  public T apply(S spec) {
+    return host.join(applyAsync(spec));
+  }
+
+  public CompletionStage<T> applyAsync(S spec) {
+    return submitAndShow(spec, tx -> apply(tx, spec, host.ids()));
   }
 
   /**

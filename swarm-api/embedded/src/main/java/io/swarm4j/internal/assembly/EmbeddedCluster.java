@@ -140,7 +140,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private EmbeddedCluster(SwarmOptions options) {
     this.options = options;
     try {
-      options.containers().ifPresent(containers -> resources.own(containers).connect());
+      options.containers().forEach(containers -> resources.own(containers).connect());
       this.faults =
           options.faults()
               ? resources.own(
@@ -175,7 +175,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
   }
 
-  /** Starts a swarm. If the start fails, all parts that were already started are closed. */
+  /**
+   * Starts a swarm. If the start fails, all parts that were already started are closed, but the
+   * containers of {@code docker()} stay for the next attempt.
+   */
   public static EmbeddedCluster start(SwarmOptions options) {
     ArtifactVersions.check();
     EmbeddedCluster swarm = new EmbeddedCluster(options);
@@ -184,7 +187,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
           swarm.open();
           return swarm;
         },
-        swarm.host::close);
+        options.usesDocker() && options.dataDirectory() != null
+            ? swarm.host::detach
+            : swarm.host::close);
   }
 
   /** Returns the backend on which the public API of this swarm is built. */
@@ -255,13 +260,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     BackendRelays relays =
         faults != null && addresses.isLeased() ? faults.relay(addresses.ports()) : null;
     resources.own(network).start(addresses, members::followedView, members.followedFeed(), relays);
-    options
-        .containers()
-        .ifPresent(
-            containers ->
-                resources
-                    .own(containers)
-                    .begin(this::known, faults == null ? null : faults.packets()));
+    for (ContainerRuntimes containers : options.containers()) {
+      resources
+          .own(containers)
+          .begin(this::known, addresses.ports(), faults == null ? null : faults.packets());
+    }
     // If the application declares singletons, shards or jobs in code, start the agents only after
     // all nodes are registered. The leader then waits until every node has reported before it
     // places the declared tasks. Otherwise all of these tasks would run on the first node.
@@ -272,7 +275,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
     held.forEach(Agent::start);
     awaitNodes();
-    options.containers().ifPresent(ContainerRuntimes::prepareImages);
+    options.containers().forEach(ContainerRuntimes::prepareImages);
+    if (options.usesDocker()) {
+      host.join(
+          network.inForce(known().revision())); // The ports of adopted containers are open now.
+    }
   }
 
   /**
@@ -627,15 +634,29 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   @Override
   public void close(Facade facade, Duration limit) {
     Duration bounded = Host.boundedCloseLimit(limit);
-    Uninterruptibly.run(options.time(), "swarm-" + options.name() + "-", () -> end(bounded));
+    Uninterruptibly.run(options.time(), "swarm-" + options.name() + "-", () -> end(bounded, false));
+  }
+
+  @Override
+  public void detach(Duration limit) {
+    if (options.dataDirectory() == null) {
+      throw new ConflictException(
+          "swarm "
+              + options.name()
+              + " has no data directory, so no later swarm could adopt its containers; set one with"
+              + " Swarm.Builder.dataDirectory, or call close");
+    }
+    Uninterruptibly.run(options.time(), "swarm-" + options.name() + "-", () -> end(limit, true));
   }
 
   /**
    * Shuts the swarm down. The reconcilers stop before the tasks do, so that they do not record the
    * tasks as stopped. At the next start, the stored state therefore still says that the tasks
    * should run. The stores stay open until the tasks have ended, for {@link FinishedRuns}.
+   *
+   * @param detaches whether the tasks that can outlast this process keep running
    */
-  private synchronized void end(Duration limit) {
+  private synchronized void end(Duration limit, boolean detaches) {
     if (closed) {
       return;
     }
@@ -646,17 +667,17 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         host.chain()::close,
         host.watches()::close,
         () -> Closeables.quietly(faults == null ? null : faults::prepareToClose),
-        () -> options.containers().ifPresent(ContainerRuntimes::prepareToClose),
+        () -> options.containers().forEach(ContainerRuntimes::prepareToClose),
         () -> ledgers.values().forEach(VolumeLedger::close),
         this::storeUsage,
         // Deletes the marker file whose presence at the next start would indicate a crash. This
         // must happen while the managers still hold the lock on the data directory.
         () -> Closeables.quietly(previousRun),
         finishedRuns::begin,
-        () -> retireAgents(limit),
+        () -> retireAgents(limit, detaches),
         finishedRuns::flush,
         () -> Closeables.quietly(new MemberGroup(options, members.all())),
-        this::closeNodes,
+        () -> closeNodes(detaches),
         resources::close);
   }
 
@@ -668,18 +689,20 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
   }
 
-  private void retireAgents(Duration limit) {
+  private void retireAgents(Duration limit, boolean detaches) {
     CompletableFuture<?>[] ends =
         localNodes.values().stream()
-            .map(node -> node.agent.retire(limit).toCompletableFuture())
+            .map(node -> detaches ? node.agent.retireToDetach(limit) : node.agent.retire(limit))
+            .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture[]::new);
     Closeables.quietly(
         () -> host.waiting().join(CompletableFuture.allOf(ends), limit.plus(KILL_TIMEOUT)));
   }
 
-  private void closeNodes() {
+  private void closeNodes(boolean detaches) {
     Stream<Runnable> agents =
-        localNodes.values().stream().map(node -> () -> Closeables.quietly(node.agent));
+        localNodes.values().stream()
+            .map(node -> () -> Closeables.quietly(detaches ? node.agent::detach : node.agent));
     Stream<Runnable> halted = haltedNodes.values().stream().map(node -> node::close);
     Runnable[] steps = Stream.concat(agents, halted).toArray(Runnable[]::new);
     localNodes.clear();

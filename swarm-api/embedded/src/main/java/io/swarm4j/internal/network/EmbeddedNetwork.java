@@ -109,8 +109,17 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
       AddressPlan plan, Supplier<View> states, ChangeFeed feed, @Nullable BackendRelays relays) {
     addresses = plan;
     if (plan.isLeased()) {
-      surroundings = surroundings.withCarried(plan.overlays());
-      plane.start(states, feed, this::isHeld, plan.ports(), discovery, relays);
+      boolean onEngine = options.usesOnlyDocker();
+      surroundings = surroundings.withCarried(plan.overlays(), onEngine);
+      // Containers call each other directly, so a virtual address would only be a further open
+      // port.
+      plane.start(
+          states,
+          feed,
+          onEngine ? address -> false : this::isHeld,
+          plan.ports(),
+          discovery,
+          relays);
     }
   }
 

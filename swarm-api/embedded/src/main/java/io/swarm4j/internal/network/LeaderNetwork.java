@@ -123,7 +123,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
 
   @Override
   public NetworkSurroundings surroundings(State state) {
-    return NetworkSurroundings.NONE.withCarried(AddressPlan.overlays(state));
+    return NetworkSurroundings.NONE.withCarried(AddressPlan.overlays(state), false);
   }
 
   /**

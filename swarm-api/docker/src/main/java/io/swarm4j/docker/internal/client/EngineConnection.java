@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -191,6 +192,24 @@ public final class EngineConnection implements AutoCloseable {
    */
   public Answer get(String path, Map<String, String> headers) {
     return ask(Request.builder().method(Request.Method.GET).putAllHeaders(headers), path);
+  }
+
+  /**
+   * Lists the containers, networks or volumes that match a filter.
+   *
+   * @param path the path of the list, up to and including the {@code ?} or {@code &} of its query
+   * @throws DockerException if the engine refuses the request
+   */
+  public List<JsonNode> list(String path, String filter, String value) {
+    ObjectNode filters = JSON.createObjectNode();
+    filters.putArray(filter).add(value);
+    Answer answer = get(path + "filters=" + URLEncoder.encode(filters.toString(), UTF_8), Map.of());
+    if (answer.status() != 200) {
+      throw new DockerException(answer.json().toString(), answer.status());
+    }
+    List<JsonNode> entries = new ArrayList<>();
+    (answer.json().isArray() ? answer.json() : answer.json().path("Volumes")).forEach(entries::add);
+    return entries;
   }
 
   /**

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record EngineDiscovery(Properties properties, Map<String, String> environment) {
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final EngineAddress WINDOWS_PIPE =
+      EngineAddress.of("npipe:////./pipe/docker_engine");
 
   public static EngineDiscovery ofProcess() {
     return new EngineDiscovery(System.getProperties(), System.getenv());
@@ -70,6 +72,26 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
             || !setting("DOCKER_TLS", "").matches("|0|false")
             || isHttps(host);
     return address(host, wantsTls ? certificates : null);
+  }
+
+  /**
+   * Returns the address that the docker CLI would use. Unlike {@link #find}, this tries no further
+   * sockets, because another engine would not have an application's volumes.
+   *
+   * @throws UnavailableException if a setting is unusable
+   */
+  public EngineAddress findAsCli() {
+    String host = setting("DOCKER_HOST", "");
+    if (host.isBlank()) {
+      return currentContext()
+          .orElse(OperatingSystems.isWindows() ? WINDOWS_PIPE : EngineAddress.LOCAL);
+    }
+    String folder = setting("DOCKER_CERT_PATH", "");
+    boolean wantsTls =
+        !setting("DOCKER_TLS_VERIFY", "").isEmpty()
+            || !setting("DOCKER_TLS", "").isEmpty()
+            || isHttps(host);
+    return address(host, !wantsTls ? null : folder.isEmpty() ? cliFolder() : Path.of(folder));
   }
 
   /**
@@ -207,7 +229,7 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
 
   private EngineAddress firstSocket() {
     if (OperatingSystems.isWindows()) {
-      return EngineAddress.of("npipe:////./pipe/docker_engine");
+      return WINDOWS_PIPE;
     }
     List<Path> sockets = new ArrayList<>(List.of(Path.of("/var/run/docker.sock")));
     String runtime = environment.get("XDG_RUNTIME_DIR");

@@ -1,7 +1,9 @@
 package io.swarm4j.docker.internal.container;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.Ports;
@@ -17,6 +19,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +41,13 @@ public record EngineContainers(EngineConnection engine) {
     // requested MAC address for a network that is connected after the creation.
     Map<String, ContainerNetwork> initial = new LinkedHashMap<>();
     Map<String, ContainerNetwork> later = new LinkedHashMap<>();
+    // Endpoints in the request would replace the default bridge.
+    boolean onBridge =
+        "bridge".equals(Objects.requireNonNull(command.getHostConfig()).getNetworkMode())
+            && !endpoints.containsKey("bridge");
     endpoints.forEach(
         (network, endpoint) ->
-            (initial.isEmpty() || engine.supportsApi(1, 44) ? initial : later)
+            (!onBridge && (initial.isEmpty() || engine.supportsApi(1, 44)) ? initial : later)
                 .put(network, endpoint));
     String id = engine.create(command, initial);
     try {
@@ -155,6 +162,19 @@ public record EngineContainers(EngineConnection engine) {
         return false;
       }
       throw failure;
+    }
+  }
+
+  /**
+   * Force-removes a container that the engine may be removing by itself, and waits until its name
+   * is free.
+   */
+  public void removeAndWait(String name) {
+    try {
+      remove(name);
+    } catch (ConflictException inProgress) {
+      engine.post(
+          "/containers/" + name + "/wait?condition=removed", JsonNodeFactory.instance.objectNode());
     }
   }
 }

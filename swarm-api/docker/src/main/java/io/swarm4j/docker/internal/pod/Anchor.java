@@ -5,6 +5,7 @@ import com.github.dockerjava.api.model.Volume;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.EngineContainers;
+import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.time.Duration;

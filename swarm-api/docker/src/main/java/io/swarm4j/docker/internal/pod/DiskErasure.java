@@ -4,6 +4,7 @@ import com.github.dockerjava.api.command.CreateContainerCmd;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerMounts;
+import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.TaskId;
 import java.io.IOException;

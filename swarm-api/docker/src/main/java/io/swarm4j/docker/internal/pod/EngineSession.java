@@ -3,7 +3,6 @@ package io.swarm4j.docker.internal.pod;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
@@ -11,6 +10,9 @@ import com.github.dockerjava.api.model.ContainerNetwork;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.container.NamedNetworks;
+import io.swarm4j.docker.internal.container.SessionLock;
+import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Network;
@@ -26,7 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -54,8 +55,6 @@ final class EngineSession implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(EngineSession.class);
   private static final String ANCHOR = "io.swarm4j.session.anchor";
-
-  private static final int MAX_LABEL = 63;
 
   private final ContainerTools tools;
   private final EngineConnection engine;
@@ -130,16 +129,7 @@ final class EngineSession implements AutoCloseable {
    * reverse lookup with the names of the helper and its network, so they must fit into DNS labels.
    */
   String name(String inSwarm) {
-    return shortened("swarm4j-" + id + "-" + inSwarm.replaceAll("[^\\w.-]", "_"));
-  }
-
-  /** Replaces the end of a name that is too long for a DNS label by a hash of the whole name. */
-  static String shortened(String name) {
-    if (name.length() <= MAX_LABEL) {
-      return name;
-    }
-    String hash = "-" + UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).toString().substring(24);
-    return name.substring(0, MAX_LABEL - hash.length()) + hash;
+    return NamedNetworks.shortened("swarm4j-" + id + "-" + inSwarm.replaceAll("[^\\w.-]", "_"));
   }
 
   /** Returns the id of a running container of a service, or an empty result if there is none. */
@@ -199,9 +189,7 @@ final class EngineSession implements AutoCloseable {
   }
 
   private String createNetwork(String name, NetworkSpec spec, EngineOptions.OfNetwork settings) {
-    ObjectNode request = JsonNodeFactory.instance.objectNode();
-    request.put("Name", name).put("Internal", spec.internal()).put("EnableIPv6", false);
-    labels().forEach(request.putObject("Labels")::put);
+    ObjectNode request = NamedNetworks.request(name, spec.internal(), labels());
     if (!settings.subnet().isEmpty()) {
       ObjectNode pool = request.putObject("IPAM").putArray("Config").addObject();
       pool.put("Subnet", settings.subnet())

@@ -1,6 +1,8 @@
 package io.swarm4j.docker.internal.pod;
 
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.docker.internal.helper.HelperContainer;
+import io.swarm4j.docker.internal.helper.PortBridge;
 import io.swarm4j.model.internal.ComposeProject;
 import java.util.LinkedHashSet;
 import java.util.Set;

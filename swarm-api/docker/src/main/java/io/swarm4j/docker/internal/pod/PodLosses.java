@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.pod;
 
+import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.internal.Losses;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.internal.Callbacks;

@@ -10,12 +10,11 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineSettings;
 import io.swarm4j.docker.internal.container.ContainerMounts;
-import io.swarm4j.docker.internal.image.BuildContext;
+import io.swarm4j.docker.internal.container.FileArchives;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Mount.MountType;
 import io.swarm4j.model.MountBuilder;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /**
  * Provides the volumes, bind mounts, secrets and configs of one container on an engine that may not
@@ -190,27 +187,23 @@ final class PodMounts {
     }
   }
 
-  private void copy(Map<String, TaskFile> files, String container, String folder)
-      throws IOException {
-    ByteArrayOutputStream archive = new ByteArrayOutputStream();
-    try (TarArchiveOutputStream tar = BuildContext.newArchive(archive)) {
-      for (Map.Entry<String, TaskFile> file : files.entrySet()) {
-        FileTarget target = file.getValue().target();
-        TarArchiveEntry entry = new TarArchiveEntry(file.getKey());
-        byte[] content = file.getValue().content().bytes();
-        // Compose mounts the file with its permissions, so a script is executable without a mode.
-        boolean isScript = content.length > 1 && content[0] == '#' && content[1] == '!';
-        entry.setMode(isScript && target.mode() == 0444 ? 0555 : target.mode());
-        entry.setUserId(number(target.uid()));
-        entry.setGroupId(number(target.gid()));
-        BuildContext.add(tar, entry, content);
-      }
-    }
-    engine.putArchive(container, folder, archive.toByteArray());
+  private void copy(Map<String, TaskFile> files, String container, String folder) {
+    Map<String, TaskFile> withModes = new LinkedHashMap<>(files);
+    withModes.replaceAll((path, file) -> executableIfScript(file));
+    FileArchives.copy(engine, withModes, container, folder);
   }
 
-  private static long number(String id) {
-    return id.matches("\\d{1,10}") ? Long.parseLong(id) : 0;
+  /** Compose mounts a file with its permissions, so a script is executable without a mode. */
+  private static TaskFile executableIfScript(TaskFile file) {
+    FileTarget target = file.target();
+    byte[] content = file.content().bytes();
+    boolean isScript = content.length > 1 && content[0] == '#' && content[1] == '!';
+    return isScript && target.mode() == FileTarget.DEFAULT_MODE
+        ? new TaskFile(
+            file.kind(),
+            new FileTarget(target.name(), target.uid(), target.gid(), 0555),
+            file.content())
+        : file;
   }
 
   /**

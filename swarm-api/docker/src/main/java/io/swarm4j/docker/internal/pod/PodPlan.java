@@ -12,6 +12,8 @@ import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerPlan;
 import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.LogRotation;
+import io.swarm4j.docker.internal.container.NamedNetworks;
+import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ContainerHostName;
@@ -19,7 +21,6 @@ import io.swarm4j.model.Network;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -88,7 +89,7 @@ record PodPlan(TaskContext task, EngineOptions settings) {
   String hostname() {
     boolean chosen = task.service().task().container().hostname() != null;
     return ContainerHostName.of(
-        chosen ? task.hostname() : EngineSession.shortened(task.hostname().replace('_', '-')),
+        chosen ? task.hostname() : NamedNetworks.shortened(task.hostname().replace('_', '-')),
         chosen);
   }
 
@@ -98,16 +99,13 @@ record PodPlan(TaskContext task, EngineOptions settings) {
     if (!networkMode().isEmpty()) {
       return endpoints;
     }
-    String service = task.service().name();
     for (Attachment attachment : task.task().attachments()) {
       Network network = view.network(attachment.network());
       if (network != null && !network.spec().ingress()) {
-        Set<String> names = new LinkedHashSet<>(List.of(task.name(), hostname()));
-        nameInCompose().ifPresent(names::add);
-        for (String name : serviceNames(service, attachment.aliases())) {
-          names.addAll(List.of(name, "tasks." + name, task.task().slot() + "." + name));
-        }
-        ContainerNetwork place = new ContainerNetwork().withAliases(alsoQualified(names, network));
+        List<String> own = Stream.concat(Stream.of(hostname()), nameInCompose().stream()).toList();
+        ContainerNetwork place =
+            new ContainerNetwork()
+                .withAliases(NamedNetworks.aliases(task, attachment, network, own));
         String key = EngineOptions.OfNetwork.of(network.spec().labels()).key();
         String fixed = settings.ipv4Addresses().getOrDefault(key, "");
         if (!fixed.isEmpty()) {
@@ -144,20 +142,6 @@ record PodPlan(TaskContext task, EngineOptions settings) {
         .filter(entry -> entry.endsWith(":host-gateway"))
         .forEach(entry -> names.add(entry.substring(0, entry.indexOf(':'))));
     return names;
-  }
-
-  /**
-   * Returns each name by itself and followed by the name of the network, as in {@code
-   * db.shop_default}. The engine would append only its own name for the network.
-   */
-  static List<String> alsoQualified(Collection<String> names, Network network) {
-    return Stream.concat(names.stream(), names.stream().map(name -> name + "." + network.name()))
-        .distinct()
-        .toList();
-  }
-
-  static List<String> serviceNames(String service, List<String> aliases) {
-    return Stream.concat(Stream.of(service), aliases.stream()).distinct().toList();
   }
 
   /**

@@ -4,6 +4,7 @@ import io.swarm4j.agent.PortMap;
 import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.helper.PortBridge;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.time.internal.Backoff;
 import java.io.IOException;

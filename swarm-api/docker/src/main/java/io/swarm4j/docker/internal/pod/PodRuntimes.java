@@ -3,6 +3,7 @@ package io.swarm4j.docker.internal.pod;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.OpenContainers;
+import io.swarm4j.agent.PortMap;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
@@ -15,6 +16,7 @@ import io.swarm4j.docker.internal.client.EngineDiscovery;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerAdmission;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.helper.HelperImage;
 import io.swarm4j.docker.internal.image.PulledImages;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.ContainerRuntimes;
@@ -24,7 +26,6 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.store.View;
@@ -38,7 +39,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * EngineDiscovery} finds. This class owns the connection to the engine and the swarm's {@link
  * EngineSession}. It is thread-safe after {@link #begin}.
  */
-final class PodRuntimes implements ContainerRuntimes {
+public final class PodRuntimes implements ContainerRuntimes {
   private static final Logger LOG = LoggerFactory.getLogger(PodRuntimes.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
@@ -83,32 +83,7 @@ final class PodRuntimes implements ContainerRuntimes {
       ProgramFronts fronts,
       DiskErasure erasure) {}
 
-  /**
-   * The service provider. It is public only because {@link java.util.ServiceLoader} requires that.
-   */
-  public static final class Finder implements Provider {
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
-
-    @Override
-    public Optional<String> obstacle() {
-      try {
-        EngineDiscovery.ofProcess().connect(ANSWER_LIMIT).close();
-        return Optional.empty();
-      } catch (SwarmException absent) {
-        return Optional.of(String.valueOf(absent.getMessage()));
-      }
-    }
-
-    @Override
-    public ContainerRuntimes runtimes(Time time, List<Stack> stacks) {
-      return new PodRuntimes(
-          time,
-          stacks,
-          () -> EngineDiscovery.ofProcess().connect(EngineConnection.DEFAULT_ANSWER_LIMIT));
-    }
-  }
-
-  PodRuntimes(Time time, List<Stack> stacks, Supplier<EngineConnection> engines) {
+  public PodRuntimes(Time time, List<Stack> stacks, Supplier<EngineConnection> engines) {
     this.time = time;
     this.engines = engines;
     this.services = stacks.stream().flatMap(stack -> stack.services().stream()).toList();
@@ -156,7 +131,7 @@ final class PodRuntimes implements ContainerRuntimes {
   }
 
   @Override
-  public void begin(Supplier<View> views, @Nullable PacketFaults faults) {
+  public void begin(Supplier<View> views, @Nullable PortMap ports, @Nullable PacketFaults faults) {
     Connected engine = awaitConnection();
     EngineSession session = engine.session();
     Pods pods = new Pods(engine.tools(), session, views, faults);
@@ -289,7 +264,7 @@ final class PodRuntimes implements ContainerRuntimes {
               + " does not work ("
               + EngineFailures.text(failed)
               + "); "
-              + SessionImages.CHOOSE_HELPER,
+              + HelperImage.CHOOSE,
           failed);
     }
   }

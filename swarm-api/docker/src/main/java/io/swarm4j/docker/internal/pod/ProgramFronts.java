@@ -4,6 +4,8 @@ import com.github.dockerjava.api.model.ContainerNetwork;
 import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.internal.Relays;
+import io.swarm4j.docker.internal.container.NamedNetworks;
+import io.swarm4j.docker.internal.helper.HelperContainer;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
@@ -108,7 +110,7 @@ final class ProgramFronts implements AutoCloseable {
       if (network != null && NetworkLookup.hasAddresses(network)) {
         names.put(
             network,
-            PodPlan.serviceNames(service.name(), attachment.aliases()).stream()
+            NamedNetworks.serviceNames(service.name(), attachment.aliases()).stream()
                 .flatMap(name -> Stream.of(name, "tasks." + name))
                 .toList());
       }
@@ -133,7 +135,8 @@ final class ProgramFronts implements AutoCloseable {
           (network, aliases) ->
               endpoints.put(
                   session.network(network),
-                  new ContainerNetwork().withAliases(PodPlan.alsoQualified(aliases, network))));
+                  new ContainerNetwork()
+                      .withAliases(NamedNetworks.alsoQualified(aliases, network))));
       front = new Front(session.start(session.helper(program.name()), endpoints), names);
       fronts.put(program.id(), front);
       session.losses().watch(front.helper(), program.name(), Set::of);

@@ -5,6 +5,7 @@ import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.internal.client.EngineDiscovery;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.docker.internal.helper.HelperImage;
 import io.swarm4j.docker.internal.image.ImageBuild;
 import io.swarm4j.docker.internal.image.ImageStore;
 import io.swarm4j.internal.EngineOptions;
@@ -32,16 +33,9 @@ import org.slf4j.LoggerFactory;
 final class SessionImages {
   private static final Logger LOG = LoggerFactory.getLogger(SessionImages.class);
   private static final Duration REPORT_PERIOD = Duration.ofSeconds(5);
-  private static final String HELPER_PROPERTY = "swarm4j.helper-image";
-  private static final String HELPER_VARIABLE = "SWARM4J_HELPER_IMAGE";
-  private static final String DEFAULT_HELPER = "python:3.13-alpine";
 
   /** The default of version 0.6.0, which an engine without a registry may have been given. */
   private static final String FORMER_HELPER = "python:3-alpine";
-
-  /** The remedy for a helper image that is missing or does not work. */
-  static final String CHOOSE_HELPER =
-      "name an image that has python3 with -D" + HELPER_PROPERTY + " or " + HELPER_VARIABLE;
 
   private final ContainerTools tools;
   private final Function<String, Payload> secrets;
@@ -61,15 +55,15 @@ final class SessionImages {
   }
 
   String helperName() {
-    String chosen = System.getProperty(HELPER_PROPERTY, System.getenv(HELPER_VARIABLE));
+    String chosen = HelperImage.chosen();
     if (chosen != null) {
       return chosen;
     }
     String mirror = EngineDiscovery.ofProcess().mirrorPrefix();
-    return Stream.of(mirror + DEFAULT_HELPER, mirror + FORMER_HELPER, FORMER_HELPER)
+    return Stream.of(mirror + HelperImage.DEFAULT, mirror + FORMER_HELPER, FORMER_HELPER)
         .filter(name -> tools.images().find(name).isPresent())
         .findFirst()
-        .orElse(mirror + DEFAULT_HELPER);
+        .orElse(mirror + HelperImage.DEFAULT);
   }
 
   /** Returns the id of the image of helper containers. */
@@ -78,7 +72,7 @@ final class SessionImages {
       return id(obtain(helperName(), EngineOptions.of(Map.of()), null));
     } catch (TaskFailure missing) {
       throw new UnavailableException(
-          "the helper " + missing.getMessage() + "; " + CHOOSE_HELPER, missing);
+          "the helper " + missing.getMessage() + "; " + HelperImage.CHOOSE, missing);
     }
   }
 

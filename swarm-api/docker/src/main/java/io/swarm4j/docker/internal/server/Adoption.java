@@ -57,6 +57,10 @@ public final class Adoption {
       Thread.currentThread().interrupt();
       throw new UnavailableException("the Docker runtime is closing", closing);
     }
+    RoutesToContainers routes = server.networks().routes();
+    if (routes != null && adopted.isEmpty()) {
+      routes.removeFormerHelpers();
+    }
     Set<TaskId> kept = new HashSet<>(managed.tasks());
     for (Container found : server.owned().all()) {
       TaskId task = server.owned().task(found).orElse(null);
@@ -130,12 +134,13 @@ public final class Adoption {
       if (!WORTH_KEEPING.contains(status)) {
         return false;
       }
+      RoutesToContainers routes = server.networks().routes();
+      if (routes != null) {
+        routes.adopted(task, found);
+      }
       DockerContainer container = managed.adopt(task, found);
       adopted.put(id, container);
-      Integer pid = found.getState().getPid();
-      server
-          .networking()
-          .adopted(task, pid == null ? 0 : pid, found.getNetworkSettings().getNetworks().keySet());
+      server.networks().adopted(task, found);
       container.poll();
       LOG.info(
           "container={} from a previous run of this node was adopted in state {}",

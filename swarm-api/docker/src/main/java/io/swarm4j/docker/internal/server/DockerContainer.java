@@ -10,14 +10,12 @@ import io.swarm4j.agent.HealthCallback;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.LogSink;
-import io.swarm4j.agent.NetProbe;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.LeaseGuard;
-import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.docker.internal.client.EngineFailures;
@@ -31,7 +29,6 @@ import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.EngineAttachment;
 import io.swarm4j.docker.internal.container.EngineContainers;
 import io.swarm4j.docker.internal.container.EngineTask;
-import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.docker.internal.server.ContainerLifecycle.Ending;
 import io.swarm4j.docker.internal.server.ContainerLifecycle.Progress;
 import io.swarm4j.model.HealthCheck;
@@ -45,11 +42,8 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.Times;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
-import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -109,7 +103,7 @@ final class DockerContainer extends EngineTask
   private volatile Consumer<Reason> progress = reason -> {};
   private volatile Supplier<CompletionStage<Void>> volumeCheck =
       () -> CompletableFuture.completedFuture(null);
-  private volatile @Nullable InetAddress source;
+  private volatile @Nullable TaskContext resumed;
   private volatile boolean hasDied;
   private volatile boolean killed;
   private volatile boolean mayBeRestarting;
@@ -125,13 +119,14 @@ final class DockerContainer extends EngineTask
    *     may need
    */
   private record Details(
-      @Nullable Ip address,
+      @Nullable ContainerSockets sockets,
+      long pid,
       boolean terminal,
       boolean openStdin,
       boolean exclusive,
       String stopSignal,
       @Nullable ContainerMeter meter) {
-    static final Details UNKNOWN = new Details(null, false, false, true, "", null);
+    static final Details UNKNOWN = new Details(null, 0, false, false, true, "", null);
   }
 
   /**
@@ -174,6 +169,7 @@ final class DockerContainer extends EngineTask
     this.guard = new ContainerGuard(task(), server, lifecycle, fence::isGuarded);
     this.ranOnThisKernel = false;
     exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
+    closeRouteAtExit();
   }
 
   /** Adopts a running or exited container from a previous run of the node. */
@@ -190,6 +186,7 @@ final class DockerContainer extends EngineTask
     guard.adopted(found);
     this.id = found.getId();
     openLog();
+    closeRouteAtExit();
     Map<String, String> labels = found.getConfig().getLabels();
     resume(
         status(found, List.of())
@@ -429,10 +426,37 @@ final class DockerContainer extends EngineTask
         }
       }
     }
+    openRoute(found);
     if (requireContext().service().mode().isJob()) {
       LastUsage.follow(this, loop(), () -> !lifecycle.hasEnded());
     }
     return status(found, requireContext().service().task().container().exposedPorts());
+  }
+
+  private void openRoute(InspectContainerResponse found) throws InterruptedException {
+    RoutesToContainers routes = server.networks().routes();
+    if (routes == null) {
+      return;
+    }
+    try {
+      server
+          .retrying()
+          .get(
+              () -> {
+                routes.started(requireContext(), found);
+                return true;
+              });
+    } catch (RuntimeException failure) {
+      forceToEnd(); // The agent never stops a task whose start has failed.
+      throw failure;
+    }
+  }
+
+  private void closeRouteAtExit() {
+    RoutesToContainers routes = server.networks().routes();
+    if (routes != null) {
+      Callbacks.whenComplete(exit(), (exit, failure) -> routes.ended(task()));
+    }
   }
 
   /**
@@ -509,18 +533,21 @@ final class DockerContainer extends EngineTask
             found.getId(),
             pid == null ? 0 : pid,
             ownStack && server.kernel() != null);
+    boolean onOverlay =
+        context != null
+            && context.task().attachments().stream()
+                .anyMatch(each -> each.address().equals(address));
     details =
         new Details(
-            address,
+            address == null ? null : new ContainerSockets(server, task(), address, onOverlay),
+            pid == null ? 0 : pid,
             Boolean.TRUE.equals(found.getConfig().getTty()),
             Boolean.TRUE.equals(found.getConfig().getStdinOpen()),
             EngineContainers.isExclusive(found),
             wanted == null ? stopSignal(found) : wanted,
             meter);
-    boolean attached =
-        context == null
-            || context.task().attachments().stream()
-                .anyMatch(attachment -> attachment.address().equals(address));
+    RoutesToContainers routes = server.networks().routes();
+    boolean attached = context == null || onOverlay || (routes != null && routes.servesBalancer());
     return new ContainerStatus(
             found.getId(),
             pid == null ? 0 : pid,
@@ -553,6 +580,15 @@ final class DockerContainer extends EngineTask
     return killed || lifecycle.hasEnded();
   }
 
+  /** Checks whether the container may have a process on this machine. */
+  boolean mayRun() {
+    return !lifecycle.hasEnded()
+        && (details.pid() > 0
+            ? ProcessHandle.of(details.pid()).isPresent()
+            : lifecycle.progress() == Progress.STARTING
+                || lifecycle.progress() == Progress.STARTED);
+  }
+
   @Override
   public CompletableFuture<String> defect() {
     return guard.defect();
@@ -571,6 +607,16 @@ final class DockerContainer extends EngineTask
   @Override
   public void restartsOn(RestartCondition condition) {
     restarts = condition;
+  }
+
+  @Override
+  public void resume(TaskContext task) {
+    resumed = task;
+  }
+
+  @Override
+  public boolean isDetached() {
+    return registry.isDetached();
   }
 
   @Override
@@ -604,7 +650,7 @@ final class DockerContainer extends EngineTask
 
   @Override
   public CompletionStage<Void> replaceFiles(List<TaskFile> files) {
-    return onWorker(() -> server.files().replace(task(), files));
+    return onWorker(() -> server.owned().replaceFiles(task(), containerId(), files));
   }
 
   @Override
@@ -829,65 +875,28 @@ final class DockerContainer extends EngineTask
 
   @Override
   public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
-    return whileRunning(
-        () ->
-            TaskConnection.open(
-                source(),
-                new InetSocketAddress(address().toInetAddress(), port),
-                streams,
-                tools.work()));
+    return whileRunning(() -> sockets().connect(port, streams));
   }
 
   @Override
   protected ProbeResult runProbe(Probe probe, Duration timeout) throws Exception {
+    TaskContext task = context == null ? resumed : context;
     if (probe instanceof Probe.Http http) {
-      return NetProbe.http(source(), address().toInetAddress(), http.port(), http.path(), timeout);
+      return sockets().probe(http, timeout);
     } else if (probe instanceof Probe.Tcp tcp) {
-      return NetProbe.tcp(source(), address().toInetAddress(), tcp.port(), timeout);
-    } else if (probe instanceof Probe.Callback named && context != null) {
+      return sockets().probe(tcp, timeout);
+    } else if (probe instanceof Probe.Callback named && task != null) {
       HealthCallback callback = server.callbacks().get(named.name());
       if (callback != null) {
-        boolean healthy = callback.isHealthy(context);
+        boolean healthy = callback.isHealthy(task);
         return new ProbeResult(healthy, healthy ? 0 : 1, "callback " + named.name());
       }
     }
     return super.runProbe(probe, timeout);
   }
 
-  private Ip address() {
-    return Optional.ofNullable(details.address()).orElseThrow(() -> unreachable());
-  }
-
-  /**
-   * Returns the source address for a connection to the container, or null to let the operating
-   * system choose it. With the kernel data plane, this also moves the calling thread into the
-   * host's network namespace.
-   *
-   * <p>The host routes a packet into an overlay network only if the packet comes from the host's
-   * own address on that overlay. Any other packet would leave through the default route.
-   */
-  private @Nullable InetAddress source() throws SocketException {
-    Ip known = address();
-    KernelNetworking kernel = server.kernel();
-    if (kernel == null) {
-      return null;
-    }
-    kernel.enterHost();
-    if (source == null) {
-      source = KernelNetworking.sourceFor(known);
-    }
-    if (source == null && isOnOverlay(known)) {
-      throw new NoRouteToHostException(
-          "the node cannot reach the container at "
-              + known
-              + " because its host has no address on that overlay network");
-    }
-    return source;
-  }
-
-  private boolean isOnOverlay(Ip known) {
-    return context != null
-        && context.task().attachments().stream().anyMatch(each -> each.address().equals(known));
+  private ContainerSockets sockets() {
+    return Optional.ofNullable(details.sockets()).orElseThrow(() -> unreachable());
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,6 +32,8 @@ public final class ManagedContainers {
   private final OpenContainers<DockerContainer> containers =
       new OpenContainers<>("the Docker runtime");
   private volatile boolean keepsEnded;
+  private volatile boolean detached;
+  private volatile boolean closed;
 
   public ManagedContainers(ServerTools server) {
     this.server = server;
@@ -163,6 +166,24 @@ public final class ManagedContainers {
     return containers.shut();
   }
 
+  /** Records that the containers are left to the node's next process. */
+  public void detach() {
+    detached = true;
+  }
+
+  public boolean isDetached() {
+    return detached;
+  }
+
+  /** Returns the tasks of all containers, including standalone ones until the runtime is closed. */
+  public Set<TaskId> allTasks() {
+    Set<TaskId> all = new HashSet<>(containers.tasks());
+    if (!closed) {
+      all.addAll(guests.keySet());
+    }
+    return all;
+  }
+
   /**
    * Removes all containers, and waits up to 30 seconds until they are gone.
    *
@@ -171,7 +192,16 @@ public final class ManagedContainers {
    */
   public void removeAll(boolean keepEnded) {
     keepsEnded = keepEnded;
+    closed = true;
     containers.removeAll(server.common().loop(), CLOSE_LIMIT);
+  }
+
+  /**
+   * Checks whether a container may still have a process. The engine must be on this machine, whose
+   * kernel knows the answer even if the engine has failed.
+   */
+  public boolean mayRunAny() {
+    return containers.all().stream().anyMatch(DockerContainer::mayRun);
   }
 
   boolean keepsEnded() {

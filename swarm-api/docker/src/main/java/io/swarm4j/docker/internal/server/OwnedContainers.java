@@ -5,7 +5,9 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerNetwork;
+import com.github.dockerjava.api.model.VolumesFrom;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.ContainerNetworking;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
@@ -29,6 +31,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec.LogDriver;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dns.ResolvConf;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,8 +67,17 @@ public final class OwnedContainers {
   private final Supplier<EngineSettings> settings;
   private final Supplier<LogDriver> logDriver;
   private final @Nullable SocketMounts socket;
+  private final Map<String, String> moreLabels;
+  private final boolean mayCopyFiles;
   private volatile @Nullable NodeId node;
 
+  /**
+   * Creates the containers' factory of one node.
+   *
+   * @param moreLabels labels that each container gets in addition to those of its task
+   * @param mayCopyFiles whether secrets and configs become {@link CopiedFiles} where they cannot be
+   *     mounted from this machine's memory
+   */
   public OwnedContainers(
       String owner,
       NodeClaim claim,
@@ -74,7 +86,11 @@ public final class OwnedContainers {
       ContainerNetworking networking,
       Supplier<EngineSettings> settings,
       Supplier<LogDriver> logDriver,
-      @Nullable SocketMounts socket) {
+      @Nullable SocketMounts socket,
+      Map<String, String> moreLabels,
+      boolean mayCopyFiles) {
+    this.moreLabels = moreLabels;
+    this.mayCopyFiles = mayCopyFiles;
     this.owner = owner;
     this.claim = claim;
     this.engine = engine;
@@ -195,10 +211,62 @@ public final class OwnedContainers {
     Network ofNode = NetworkLookup.ofNode(task.task(), task.service());
     Attachments networks =
         ofNode == null ? networking.attach(task) : networking.attachLocally(task, ofNode.name());
-    Map<String, Path> written = files.write(task, resolver(task, networks), settings.get());
-    ContainerPlan plan = new ContainerPlan(owner, task, logDriver.get(), networks, mounts, written);
+    boolean mayCopy = mayCopyFiles && !task.files().isEmpty();
+    if (!mayCopy || files.canProvide(task, settings.get(), engine.isPodman())) {
+      Map<String, Path> written = files.write(task, resolver(task, networks), settings.get());
+      try {
+        return create(
+            new ContainerPlan(owner, task, logDriver.get(), networks, mounts, written), List.of());
+      } catch (TaskFailure refused) {
+        // An engine in a virtual machine has a local socket too, and names the file that it lacks.
+        if (!mayCopy
+            || written.values().stream()
+                .noneMatch(
+                    file ->
+                        String.valueOf(refused.getMessage())
+                            .contains(String.valueOf(file.getParent())))) {
+          throw refused;
+        }
+        files.delete(task.task().id());
+      }
+    }
+    return new CopiedFiles(engine, task)
+        .create(
+            labels(task),
+            (more, volumes) ->
+                create(
+                    new ContainerPlan(
+                        owner,
+                        task,
+                        logDriver.get(),
+                        networks,
+                        Stream.concat(mounts.stream(), more.stream()).toList(),
+                        Map.of()),
+                    volumes));
+  }
+
+  private Map<String, String> labels(TaskContext task) {
+    Map<String, String> labels = ContainerLabels.of(owner, task);
+    labels.putAll(moreLabels);
+    return labels;
+  }
+
+  /** Replaces secrets and configs of a running container. */
+  void replaceFiles(TaskId task, String container, List<TaskFile> news) throws IOException {
+    if (mayCopyFiles && !files.provides(task, news)) {
+      CopiedFiles.replace(engine, container, news);
+    } else {
+      files.replace(task, news);
+    }
+  }
+
+  private String create(ContainerPlan plan, List<VolumesFrom> volumes) {
+    TaskContext task = plan.context();
     String image = task.service().task().container().image();
-    CreateContainerCmd command = plan.command(engine, image);
+    CreateContainerCmd command = plan.command(engine, image).withLabels(labels(task));
+    if (!volumes.isEmpty()) {
+      Objects.requireNonNull(command.getHostConfig()).withVolumesFrom(volumes);
+    }
     if (task.scope() != null) {
       DockerHealthChecks.keepMinimumInterval(
           command, engine.calls().inspectImageCmd(image).exec().getConfig());
@@ -208,7 +276,7 @@ public final class OwnedContainers {
       command.withHealthcheck(DockerHealthChecks.none());
     }
     Map<String, ContainerNetwork> places = new LinkedHashMap<>();
-    networks.endpoints().forEach(each -> places.put(each.network(), place(each)));
+    plan.networks().endpoints().forEach(each -> places.put(each.network(), place(each)));
     try {
       return create(command, places, task);
     } catch (RuntimeException failure) {

@@ -36,6 +36,7 @@ public final class ResolverFile {
   static Optional<String> of(Attachments networks, @Nullable DnsConfig dns, List<String> host) {
     if (networks.endpoints().isEmpty()
         || networks.nameservers().isEmpty()
+        || networks.nameservers().equals(NamedNetworking.NO_UPSTREAM)
         || (dns != null && !dns.nameservers().isEmpty())) {
       return Optional.empty();
     }

@@ -23,16 +23,20 @@ public record ServerTools(
     RetryQueue inspections,
     ContainerRemovals removals,
     TaskFiles files,
-    ContainerNetworking networking,
+    ContainerNetworks networks,
     StartFailures startFailures,
     Map<String, HealthCallback> callbacks) {
 
   public TaskCleanup cleanup() {
-    return new TaskCleanup(files, networking);
+    return new TaskCleanup(files, networks);
+  }
+
+  ContainerNetworking networking() {
+    return networks.networking();
   }
 
   /** Returns the kernel data plane's networking, or null if another implementation is used. */
   public @Nullable KernelNetworking kernel() {
-    return networking instanceof KernelNetworking kernel ? kernel : null;
+    return networking() instanceof KernelNetworking kernel ? kernel : null;
   }
 }

@@ -1,7 +1,5 @@
 package io.swarm4j.docker.internal.server;
 
-import io.swarm4j.docker.ContainerNetworking;
-import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.model.TaskId;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -12,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * instead of throwing, the remaining steps still run, and the node's next start tries again. This
  * class is thread-safe, and its methods block.
  */
-public record TaskCleanup(TaskFiles files, ContainerNetworking networking) {
+public record TaskCleanup(TaskFiles files, ContainerNetworks networks) {
   private static final Logger LOG = LoggerFactory.getLogger(TaskCleanup.class);
 
   /**
@@ -26,7 +24,7 @@ public record TaskCleanup(TaskFiles files, ContainerNetworking networking) {
   /** Deletes the files and releases the networks of a task whose container has been removed. */
   void removed(TaskId task) {
     ended(task);
-    step("the networks of task " + task, () -> networking.detach(task));
+    step("the networks of task " + task, () -> networks.release(task));
   }
 
   /**
@@ -40,9 +38,7 @@ public record TaskCleanup(TaskFiles files, ContainerNetworking networking) {
     if (!sharesFiles) {
       step("the files of earlier tasks", () -> files.deleteAllBut(tasks));
     }
-    if (networking instanceof KernelNetworking kernel) {
-      step("the networks of earlier tasks", kernel::removeAbandoned);
-    }
+    step("the networks of earlier tasks", networks::removeAbandoned);
   }
 
   /**

@@ -156,6 +156,24 @@ public final class TaskFiles {
     return MemoryFolder.isPossible(engine);
   }
 
+  /** Checks whether {@link #write} can give all files of a task their owners. */
+  boolean canProvide(TaskContext task, EngineSettings settings, boolean podman) {
+    boolean setsOwners = "root".equals(System.getProperty("user.name"));
+    // Podman would create a folder in place of a file that it does not see.
+    return isPossible()
+        && (!podman || settings.sharesFiles())
+        && (setsOwners
+            || task.files().stream()
+                .map(file -> settings.onMachine(file.target()))
+                .allMatch(target -> target.uid().equals("0") && target.gid().equals("0")));
+  }
+
+  /** Checks whether the given files of a task are in the task's directory. */
+  boolean provides(TaskId task, List<TaskFile> files) {
+    return isPossible()
+        && files.stream().allMatch(file -> Files.exists(source(folder(task), file)));
+  }
+
   /**
    * Writes a task's secrets, configs and {@code resolv.conf} to the task's directory.
    *

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.docker.EngineAddress;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
+import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
@@ -57,6 +58,26 @@ class EngineDiscoveryTest {
 
     write(".testcontainers.properties", "tc.host=tcp://127.0.0.1:4000");
     assertThat(find()).isEqualTo(EngineAddress.of("tcp://127.0.0.1:4000"));
+  }
+
+  @Test
+  void theEngineOfTheCliIgnoresTheSettingsOfTestcontainers() throws IOException {
+    write(
+        ".testcontainers.properties",
+        "tc.host=tcp://127.0.0.1:4000\ndocker.host=unix:///file.sock");
+    write(".docker/run/docker.sock", "");
+    environment.put("TESTCONTAINERS_TC_HOST", "tcp://127.0.0.1:5000");
+    assertThat(discovery().findAsCli()).isEqualTo(EngineAddress.LOCAL);
+
+    write(".docker/config.json", "{\"currentContext\": \"colima\"}");
+    write(
+        ".docker/contexts/meta/f24fd3749c1368328e2b149bec149cb6795619f244c5b584e844961215dadd16/meta.json",
+        "{\"Endpoints\": {\"docker\": {\"Host\": \"unix:///context.sock\"}}}");
+    assertThat(discovery().findAsCli()).hasToString("unix:///context.sock");
+
+    environment.putAll(Map.of("DOCKER_HOST", "tcp://127.0.0.1", "DOCKER_TLS_VERIFY", "1"));
+    assertThat(discovery().findAsCli())
+        .isEqualTo(new EngineAddress(URI.create("tcp://127.0.0.1:2376"), home.resolve(".docker")));
   }
 
   @Test

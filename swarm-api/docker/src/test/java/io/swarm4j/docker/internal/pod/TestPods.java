@@ -19,7 +19,7 @@ public final class TestPods {
     System.setProperty("swarm4j.helper-image", helperImage);
     try {
       runtimes.connect();
-      runtimes.begin(() -> View.EMPTY, null);
+      runtimes.begin(() -> View.EMPTY, null, null);
       return runtimes;
     } finally {
       System.clearProperty("swarm4j.helper-image");

@@ -1,4 +1,4 @@
-package io.swarm4j.docker;
+package io.swarm4j.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waits for changes on an engine, of which a test gets no notification. */
+/** Waits for changes outside a swarm, of which a test gets no notification. */
 public final class Polling {
   private Polling() {}
 

@@ -1,10 +1,8 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.helper;
 
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.PacketFaults.Connection;
 import io.swarm4j.model.Ip;
-import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.Times;
 import java.io.IOException;
 import java.net.BindException;
@@ -20,90 +18,62 @@ import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a port on 127.0.0.1 for each port of a container's network namespace, and forwards TCP and
- * UDP through the namespace's helper. This class is thread-safe, and closes its ports when the
- * helper exits.
+ * Opens ports on 127.0.0.1 that lead to the ports of one container, and forwards TCP and UDP
+ * through a helper. This class is thread-safe.
  */
-final class PortBridge {
+public final class ForwardedPorts implements AutoCloseable {
   private static final int BACKLOG = 1024;
   private static final int MAX_DATAGRAM = 65_535;
   private static final int MAX_FLOWS = 256;
   private static final int BIND_ATTEMPTS = 20;
   private static final long RETRY_MILLIS = 100;
-  private static final int FIRST_EPHEMERAL_PORT = 32_768;
-  private static final InetAddress LOCALHOST = Ip.v4(127, 0, 0, 1).toInetAddress();
+  static final InetAddress LOCALHOST = Ip.v4(127, 0, 0, 1).toInetAddress();
 
-  private final HelperContainer helper;
+  private final Helpers helpers;
   private final BlockingWork work;
+  private final IntFunction<InetSocketAddress> targets;
   private final Map<Integer, Integer> advertised;
   private final Map<Integer, Integer> localPorts = new HashMap<>();
-
-  /** The address to which the container has bound a port, unless that is the wildcard address. */
-  private final Map<Integer, InetAddress> bound = new ConcurrentHashMap<>();
-
   private final Closeables sockets = new Closeables();
+  private boolean closed;
+
+  /** Supplies the helper that carries new connections. */
+  interface Helpers {
+    /** Returns the current helper. This method may block. */
+    HelperContainer current() throws IOException;
+  }
 
   /**
-   * Creates a bridge without ports.
+   * Creates an instance without open ports.
    *
+   * @param targets returns the address to which the helper connects for a port of the container
    * @param advertised the replacements for {@link KafkaAddresses}
    */
-  PortBridge(HelperContainer helper, BlockingWork work, Map<Integer, Integer> advertised) {
-    this.advertised = advertised;
-    this.helper = helper;
+  ForwardedPorts(
+      Helpers helpers,
+      BlockingWork work,
+      IntFunction<InetSocketAddress> targets,
+      Map<Integer, Integer> advertised) {
+    this.helpers = helpers;
     this.work = work;
-    Callbacks.thenAccept(helper.ended(), why -> close());
-  }
-
-  /**
-   * Returns whether the namespace is that of the engine's host, where other programs listen too.
-   */
-  boolean isOnHost() {
-    return helper.addresses().isEmpty();
-  }
-
-  /** Returns the TCP ports on which other containers could reach this one. This method blocks. */
-  Set<Integer> streamPorts() throws IOException {
-    return reachable(helper.sockets("tcp", "0A"));
-  }
-
-  /** Returns the UDP ports that are bound, except those of clients. This method blocks. */
-  Set<Integer> datagramPorts() throws IOException {
-    Set<Integer> ports = reachable(helper.sockets("udp", "07"));
-    ports.removeIf(port -> port >= FIRST_EPHEMERAL_PORT);
-    return ports;
-  }
-
-  private Set<Integer> reachable(List<Connection> listeners) {
-    Set<Integer> ports = new TreeSet<>();
-    for (Connection listener : listeners) {
-      InetAddress address = listener.local().getAddress();
-      if (address.isAnyLocalAddress()) {
-        ports.add(listener.local().getPort());
-        bound.remove(listener.local().getPort());
-      } else if (!address.isLoopbackAddress() || isOnHost()) {
-        ports.add(listener.local().getPort());
-        bound.put(listener.local().getPort(), address);
-      }
-    }
-    return ports;
+    this.targets = targets;
+    this.advertised = advertised;
   }
 
   /**
    * Returns the address on this machine that leads to a port of the container, for TCP and UDP
    * alike. The first call for a port opens it.
    */
-  synchronized InetSocketAddress open(int port) throws IOException {
+  public synchronized InetSocketAddress open(int port) throws IOException {
     for (int attempt = 1; !localPorts.containsKey(port); attempt++) {
-      if (helper.ended().isDone()) {
+      if (closed) {
         throw new ConnectException("the container has ended");
       }
       ServerSocketChannel streams = sockets.own(ServerSocketChannel.open());
@@ -124,16 +94,6 @@ final class PortBridge {
       work.execute(() -> forward(datagrams, port));
     }
     return new InetSocketAddress(LOCALHOST, Objects.requireNonNull(localPorts.get(port)));
-  }
-
-  /**
-   * Returns where the helper connects to. That is a loopback address only on the network of the
-   * engine's host, because servers trust such clients more than the clients of a published port.
-   */
-  private InetSocketAddress target(int port) {
-    InetAddress own =
-        helper.addresses().values().stream().findFirst().map(Ip::toInetAddress).orElse(LOCALHOST);
-    return new InetSocketAddress(bound.getOrDefault(port, own), port);
   }
 
   /**
@@ -160,20 +120,34 @@ final class PortBridge {
 
   private void accept(ServerSocketChannel listener, int port) throws IOException {
     SocketChannel client = listener.accept();
-    work.execute(() -> helper.connect(client, target(port), new KafkaAddresses(advertised)));
+    work.execute(() -> relay(client, port));
+  }
+
+  private void relay(SocketChannel client, int port) {
+    try {
+      helpers.current().connect(client, targets.apply(port), new KafkaAddresses(advertised));
+    } catch (IOException noHelper) {
+      DirectRoute.abort(client);
+    }
   }
 
   private void forward(DatagramChannel socket, int port) {
     Map<SocketAddress, Integer> flows = new LinkedHashMap<>(MAX_FLOWS, 1, true);
     ByteBuffer datagram = ByteBuffer.allocate(MAX_DATAGRAM);
+    AtomicReference<@Nullable HelperContainer> carrier = new AtomicReference<>();
     repeatWhileOpen(
         socket,
         () -> {
           SocketAddress client = socket.receive(datagram.clear());
+          HelperContainer helper = helpers.current();
+          if (carrier.getAndSet(helper) != helper) {
+            flows.clear(); // The flows have ended with the former helper.
+          }
           int flow =
               flows.computeIfAbsent(
                   client,
-                  first -> helper.openFlow(target(port), reply -> reply(socket, reply, client)));
+                  first ->
+                      helper.openFlow(targets.apply(port), reply -> reply(socket, reply, client)));
           helper.sendDatagram(flow, datagram.flip());
           if (flows.size() > MAX_FLOWS) {
             Iterator<Integer> leastRecent = flows.values().iterator();
@@ -191,7 +165,10 @@ final class PortBridge {
     }
   }
 
-  private synchronized void close() {
+  /** Closes the ports. Open connections continue. */
+  @Override
+  public synchronized void close() {
+    closed = true;
     sockets.close();
   }
 }

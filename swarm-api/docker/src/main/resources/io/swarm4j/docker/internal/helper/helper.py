@@ -91,6 +91,8 @@ class Stream:
         try:
             if self.connecting and events:
                 self.connecting = False  # A failed attempt raises its error below.
+                if self.is_tcp and not events & select.POLLERR:
+                    send(CREDIT, self.channel, b"0")  # This confirms the connection.
             if not self.connecting:
                 if events:
                     self.read()

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.helper;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,8 +11,9 @@ import io.swarm4j.docker.internal.client.HijackedStream;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.NamedLogConfig;
-import io.swarm4j.docker.internal.pod.HelperChannel.Frame;
-import io.swarm4j.docker.internal.pod.HelperChannel.Type;
+import io.swarm4j.docker.internal.helper.HelperChannel.Frame;
+import io.swarm4j.docker.internal.helper.HelperChannel.Type;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.internal.PacketFaults.Connection;
 import io.swarm4j.model.Ip;
@@ -23,7 +24,9 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.HashSet;
@@ -52,10 +55,11 @@ import org.slf4j.LoggerFactory;
  * <p>This class is thread-safe. It owns a thread for each direction of its {@link HelperChannel},
  * and two threads for each {@link Tunnel}.
  */
-final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
+public final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HelperContainer.class);
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
   private static final int DNS_PORT = 53;
+  private static final int ACCEPT_MILLIS = 30_000;
   private static final int DRAIN_POLLS = 20;
   private static final long DRAIN_POLL_MILLIS = 25;
 
@@ -78,7 +82,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   private volatile Consumer<byte[]> packets = packet -> {};
 
   /** Decides where the connections go that the helper accepts on a port. */
-  interface Acceptor {
+  public interface Acceptor {
     /** Returns the address that this JVM must connect to. This method may block. */
     InetSocketAddress destination(Ip caller) throws IOException;
   }
@@ -90,7 +94,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   /** Returns the command that creates a helper, to which the caller adds the network settings. */
-  static CreateContainerCmd command(EngineConnection engine, String image) {
+  public static CreateContainerCmd command(EngineConnection engine, String image) {
     return engine
         .create(image)
         .withEntrypoint(commandLine())
@@ -108,7 +112,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   /** Returns the command line of the helper's program, whose head describes the arguments. */
-  static String[] commandLine(String... arguments) {
+  public static String[] commandLine(String... arguments) {
     return Stream.concat(Stream.of("python3", "-I", "-S", "-c", program()), Stream.of(arguments))
         .toArray(String[]::new);
   }
@@ -122,7 +126,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   /** Starts a container that {@link #command} has created, and blocks until its program runs. */
-  static HelperContainer start(ContainerTools tools, String id) throws IOException {
+  public static HelperContainer start(ContainerTools tools, String id) throws IOException {
     EngineConnection engine = tools.engine();
     String path = "/" + engine.version() + "/containers/" + id + "/attach";
     HijackedStream stream =
@@ -131,7 +135,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   /** Starts another instance of the program in a running helper, and blocks until it runs. */
-  static HelperContainer join(ContainerTools tools, String id, String... arguments)
+  public static HelperContainer join(ContainerTools tools, String id, String... arguments)
       throws IOException {
     EngineConnection engine = tools.engine();
     String command =
@@ -168,7 +172,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   /** Looks up the addresses that the engine has assigned to the helper. This method blocks. */
-  HelperContainer locate() {
+  public HelperContainer locate() {
     Map<String, Ip> found = new TreeMap<>();
     Set<Ip> ofHost = new HashSet<>();
     for (Map.Entry<String, ContainerNetwork> network :
@@ -188,22 +192,22 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
     return this;
   }
 
-  String id() {
+  public String id() {
     return id;
   }
 
   /** Returns a stage that completes with an explanation when the helper has exited. */
-  CompletableFuture<String> ended() {
+  public CompletableFuture<String> ended() {
     return ended;
   }
 
   /** Checks whether the connection to the helper has ended although this JVM did not close it. */
-  boolean isLost() {
+  public boolean isLost() {
     return lost;
   }
 
   /** Returns a future that completes when the helper has answered, or fails when it has ended. */
-  CompletableFuture<String> ping() {
+  public CompletableFuture<String> ping() {
     return send("ping");
   }
 
@@ -260,7 +264,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   /** Sends a request to the helper's program, and blocks until the program has answered. */
-  String ask(String request) throws IOException {
+  public String ask(String request) throws IOException {
     return await(send(request));
   }
 
@@ -320,6 +324,48 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
     }
   }
 
+  /**
+   * Connects to {@code target}, and returns a port of this machine whose first client is joined to
+   * that connection. Unlike with {@link ForwardedPorts}, the caller thus learns of a refusal.
+   */
+  InetSocketAddress connectOnce(InetSocketAddress target, Duration limit)
+      throws IOException, InterruptedException {
+    int number = lastChannel.addAndGet(2);
+    Tunnel tunnel = newTunnel(number, new KafkaAddresses(Map.of()));
+    channel.send(connectFrame(number, "tcp", target));
+    ServerSocketChannel listener = null;
+    try {
+      tunnel.awaitConnection(limit);
+      listener = ServerSocketChannel.open();
+      ServerSocket port =
+          listener.bind(new InetSocketAddress(ForwardedPorts.LOCALHOST, 0)).socket();
+      port.setSoTimeout(ACCEPT_MILLIS);
+      InetSocketAddress local =
+          new InetSocketAddress(ForwardedPorts.LOCALHOST, port.getLocalPort());
+      tools.work().execute(() -> joinFirstClient(port, tunnel, number));
+      return local;
+    } catch (IOException | InterruptedException | RuntimeException failure) {
+      Closeables.quietly(listener);
+      tunnel.reset();
+      forget(number);
+      throw failure;
+    }
+  }
+
+  private void joinFirstClient(ServerSocket port, Tunnel tunnel, int number) {
+    try {
+      SocketChannel client;
+      try (port) {
+        client = port.accept().getChannel();
+      }
+      tunnel.run(client, tools.work());
+    } catch (IOException noClient) {
+      tunnel.reset();
+    } finally {
+      forget(number);
+    }
+  }
+
   private static Frame connectFrame(int number, String protocol, InetSocketAddress target) {
     String address = target.getAddress().getHostAddress();
     return Frame.of(Type.CONNECT, number, protocol + " " + address + " " + target.getPort());
@@ -341,7 +387,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   /** Waits briefly for the open connections, which may still carry the last output of a task. */
-  void drain() {
+  public void drain() {
     try {
       for (int i = 0;
           i < DRAIN_POLLS && !(tunnels.isEmpty() && direct.isIdle()) && !ended.isDone();
@@ -354,7 +400,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   /** Makes the helper accept TCP connections, unless it does so already. This method blocks. */
-  synchronized void listen(int port, Acceptor acceptor) throws IOException {
+  public synchronized void listen(int port, Acceptor acceptor) throws IOException {
     if (!listening.contains(port)) {
       acceptors.put(port, acceptor);
       ask("listen " + port);
@@ -429,7 +475,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
    * Makes the helper resolve, in the background, the names by which its container reaches the
    * test's machine.
    */
-  void resolveHost(Set<String> names) {
+  public void resolveHost(Set<String> names) {
     channel.send(Frame.of(Type.REQUEST, 0, "resolve " + String.join(" ", names)));
   }
 
@@ -512,7 +558,7 @@ final class HelperContainer implements PacketFaults.Namespace, AutoCloseable {
   }
 
   /** Closes the connection to the helper, which then exits by itself. */
-  void disconnect() {
+  public void disconnect() {
     dismissed = true;
     channel.close();
   }

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.helper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,13 +7,13 @@ import java.nio.channels.ServerSocketChannel;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class PortBridgeTest {
+class ForwardedPortsTest {
   @Test
   void aPortKeepsAcceptingAfterAFailureUntilItIsClosed() throws IOException {
     AtomicInteger attempts = new AtomicInteger();
     ServerSocketChannel listener = ServerSocketChannel.open();
 
-    PortBridge.repeatWhileOpen(
+    ForwardedPorts.repeatWhileOpen(
         listener,
         () -> {
           if (attempts.incrementAndGet() == 2) {

@@ -1,16 +1,23 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.helper;
 
-import io.swarm4j.docker.internal.pod.HelperChannel.Frame;
-import io.swarm4j.docker.internal.pod.HelperChannel.Type;
+import io.swarm4j.docker.internal.helper.HelperChannel.Frame;
+import io.swarm4j.docker.internal.helper.HelperChannel.Type;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Joins a TCP connection of this JVM to a TCP connection of a helper container. Data, the end of
@@ -28,6 +35,7 @@ final class Tunnel {
   private final HelperChannel channel;
   private final int id;
   private final KafkaAddresses addresses;
+  private final CompletableFuture<Boolean> connected = new CompletableFuture<>();
   private final Semaphore credit = new Semaphore(WINDOW);
   private final BlockingQueue<Frame> events = new LinkedBlockingQueue<>();
 
@@ -39,6 +47,7 @@ final class Tunnel {
 
   /** Accepts a frame from the helper. This method does not block. */
   void receive(Frame frame) {
+    connected.complete(frame.type() != Type.RESET);
     if (frame.type() == Type.CREDIT) {
       credit.release(Integer.parseInt(frame.text()));
     } else {
@@ -46,8 +55,20 @@ final class Tunnel {
     }
   }
 
+  /** Blocks until the helper has established its connection. */
+  void awaitConnection(Duration limit) throws IOException, InterruptedException {
+    try {
+      if (!connected.get(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+        throw new ConnectException("Connection refused");
+      }
+    } catch (ExecutionException | TimeoutException silent) {
+      throw new SocketTimeoutException("Connect timed out");
+    }
+  }
+
   /** Resets the helper's connection, and makes {@link #run} reset the local one. */
   void reset() {
+    connected.complete(false);
     channel.send(Frame.of(Type.RESET, id, ""));
     events.add(Frame.of(Type.RESET, id, ""));
   }

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.helper;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.helper;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * of every Kafka client does, and only in the responses that advertise brokers. {@link
  * KafkaRecords} skips the records in those responses.
  */
-final class KafkaAddresses {
+public final class KafkaAddresses {
   private static final List<ByteBuffer> HOSTS =
       List.of(US_ASCII.encode("localhost"), US_ASCII.encode("127.0.0.1"));
   private static final Pattern MOVED = Pattern.compile("(\\d{1,5})=(\\d{1,5})");
@@ -86,7 +86,7 @@ final class KafkaAddresses {
    * Returns the port of localhost for each port that a broker of a service may advertise. A broker
    * also advertises the ports of the other brokers of its stack.
    */
-  static Map<Integer, Integer> replacementsFor(ServiceSpec service, View view) {
+  public static Map<Integer, Integer> replacementsFor(ServiceSpec service, View view) {
     Map<Integer, Integer> ports = new HashMap<>();
     Set<Integer> published = new HashSet<>();
     for (Service each : view.services()) {

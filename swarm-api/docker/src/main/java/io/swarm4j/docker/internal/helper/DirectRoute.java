@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.helper;
 
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Ip;
@@ -182,13 +182,14 @@ final class DirectRoute implements AutoCloseable {
       abort(local);
       abort(remote);
     }
+  }
 
-    private static void abort(SocketChannel channel) {
-      try (channel) {
-        channel.setOption(StandardSocketOptions.SO_LINGER, 0);
-      } catch (IOException closed) {
-        // The connection has ended already.
-      }
+  /** Closes a connection with a reset. */
+  static void abort(SocketChannel channel) {
+    try (channel) {
+      channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+    } catch (IOException closed) {
+      // The connection has ended already.
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.helper;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.container;
 
 import io.swarm4j.internal.Closeables;
 import java.io.IOException;
@@ -17,15 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A locked file by which the swarms on one machine know whether the owner of an {@link
- * EngineSession} is alive. The operating system releases the lock when the process ends, so unlike
- * a process id, the lock cannot be mistaken for that of another process or machine.
+ * A locked file by which the swarms on one machine know whether the owner of a session is alive. A
+ * session is a set of objects on an engine that must not outlast their JVM. The operating system
+ * releases the lock when the process ends, so unlike a process id, the lock cannot be mistaken for
+ * that of another process or machine.
  *
  * <p>The file's name identifies the JVM too. A JVM must not open its own files a second time,
  * because closing any descriptor of a file releases the lock. The file is empty while its session
  * is open.
  */
-final class SessionLock {
+public final class SessionLock {
   private static final Logger LOG = LoggerFactory.getLogger(SessionLock.class);
   private static final String PREFIX = "swarm4j-session-";
   private static final String OWN_SUFFIX =
@@ -39,7 +40,7 @@ final class SessionLock {
   private final @Nullable RandomAccessFile file;
 
   /** What this machine knows of the owner of a session. */
-  enum Owner {
+  public enum Owner {
     ALIVE,
     GONE,
     UNKNOWN
@@ -57,7 +58,7 @@ final class SessionLock {
   }
 
   /** Locks the file of a new session. If that fails, the session's owner is unknown to others. */
-  static SessionLock acquire(String session) {
+  public static SessionLock acquire(String session) {
     Path path = folder().resolve(PREFIX + session + OWN_SUFFIX);
     RandomAccessFile file = null;
     try {
@@ -73,7 +74,7 @@ final class SessionLock {
     return new SessionLock(session, null);
   }
 
-  static Owner ownerOf(String session) {
+  public static Owner ownerOf(String session) {
     try {
       Path path = find(session);
       if (path == null) {
@@ -108,7 +109,7 @@ final class SessionLock {
   }
 
   /** Deletes the file of a session that has nothing left on the engine. */
-  static void delete(String session) {
+  public static void delete(String session) {
     Closeables.quietly(
         () -> {
           Path path = find(session);
@@ -123,7 +124,7 @@ final class SessionLock {
    *
    * @param hasLeftovers whether the file must stay, so that the next swarm removes them at once
    */
-  void release(boolean hasLeftovers) {
+  public void release(boolean hasLeftovers) {
     RandomAccessFile open = file;
     if (open != null) {
       Closeables.quietly(() -> open.write(1));

@@ -1,0 +1,141 @@
+package io.swarm4j.docker;
+
+import io.swarm4j.NodeOptions;
+import io.swarm4j.agent.PortMap;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.PortRoutes;
+import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.client.EngineDiscovery;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.server.SwarmOnEngine;
+import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.internal.PacketFaults;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.Callbacks;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the runtimes of {@code Swarm.Builder.docker()} and {@link DockerRuntime#factory}.
+ *
+ * @param options changes the default options of the runtimes
+ */
+record DockerFactory(Consumer<DockerRuntime.Builder> options)
+    implements ContainerRuntimes.ForApplications {
+  /** The owner of a builder until the options or the swarm provide one. */
+  static final String UNSET = "(unset)";
+
+  private DockerRuntime.Builder builder(Time time) {
+    DockerRuntime.Builder builder =
+        DockerRuntime.builder(time, UNSET).engineBy(EngineDiscovery.ofProcess()::findAsCli);
+    options.accept(builder);
+    return builder;
+  }
+
+  /** Creates the runtime of a node that is not part of an embedded swarm. */
+  @Override
+  public Runtime create(NodeOptions node, Time time, Loop loop) {
+    DockerRuntime.Builder builder = builder(time);
+    return builder.build(builder.connect(), SwarmOnEngine.OF_NODE, null, node.name());
+  }
+
+  @Override
+  public ContainerRuntimes forSwarm(Time time, boolean lasting) {
+    return new OfSwarm(builder(time), time, lasting);
+  }
+
+  /** The runtimes of one embedded swarm. This class is thread-safe after {@link #begin}. */
+  private static final class OfSwarm implements ContainerRuntimes {
+    private final DockerRuntime.Builder builder;
+    private final Time time;
+    private final boolean lasting;
+
+    /** The connection that is opened while the managers start, until the first node takes it. */
+    private final AtomicReference<@Nullable CompletableFuture<EngineConnection>> early =
+        new AtomicReference<>();
+
+    private volatile @Nullable SwarmOnEngine swarm;
+
+    OfSwarm(DockerRuntime.Builder builder, Time time, boolean lasting) {
+      this.builder = builder;
+      this.time = time;
+      this.lasting = lasting;
+    }
+
+    @Override
+    public void connect() {
+      early.set(
+          CompletableFuture.supplyAsync(
+              builder::connect,
+              step -> time.newThreads("swarm-docker-connect").newThread(step).start()));
+    }
+
+    @Override
+    public void begin(
+        Supplier<View> views, @Nullable PortMap ports, @Nullable PacketFaults faults) {
+      swarm = new SwarmOnEngine(lasting, views, ports == null ? null : PortRoutes.of(ports));
+      await(Objects.requireNonNull(early.get(), "connect has not been called"));
+    }
+
+    private static EngineConnection await(CompletableFuture<EngineConnection> connection) {
+      try {
+        return connection.get();
+      } catch (InterruptedException stop) {
+        Thread.currentThread().interrupt();
+        throw new UnavailableException(
+            "the connection to the container engine was interrupted", stop);
+      } catch (ExecutionException failed) {
+        throw failed.getCause() instanceof RuntimeException cause
+            ? cause
+            : new UnavailableException(
+                "the container engine cannot be used: " + failed.getCause(), failed);
+      }
+    }
+
+    @Override
+    public Runtime create(NodeOptions node, Time ofNode, Loop loop) {
+      SwarmOnEngine known = Objects.requireNonNull(swarm, "begin has not been called");
+      CompletableFuture<EngineConnection> first = early.getAndSet(null);
+      DockerRuntime runtime =
+          builder.build(
+              first == null ? builder.connect() : await(first),
+              known,
+              node.name(),
+              known.views().get().cluster().id().toString());
+      if (first != null) {
+        try {
+          runtime.removeLeftoversOfDeadSwarms();
+        } catch (RuntimeException failure) {
+          runtime.detach();
+          throw new UnavailableException(
+              "the containers of ended swarms could not be removed from the engine ("
+                  + EngineFailures.text(failure)
+                  + "), and may still write to volumes; try again when the engine responds",
+              failure);
+        }
+      }
+      return runtime;
+    }
+
+    @Override
+    public boolean isForApplications() {
+      return true;
+    }
+
+    @Override
+    public void close() {
+      CompletableFuture<EngineConnection> unused = early.getAndSet(null);
+      if (unused != null) {
+        Callbacks.thenAccept(unused, EngineConnection::close);
+      }
+    }
+  }
+}
