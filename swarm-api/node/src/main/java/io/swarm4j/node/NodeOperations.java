@@ -31,6 +31,7 @@ import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.internal.Failures;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -314,7 +315,9 @@ final class NodeOperations {
 
   /** Stops the node's tasks, notifies the managers, and deletes the membership from the disk. */
   void leave(boolean force) {
-    if (force && status().state() == State.CLOSED && deleteMembershipOfClosedNode()) {
+    if (force
+        && Set.of(State.CLOSED, State.DETACHED).contains(status().state())
+        && deleteMembershipOfClosedNode()) {
       return;
     }
     lifecycle.run(
@@ -385,7 +388,7 @@ final class NodeOperations {
   }
 
   /** Closes the node, as {@link NodeLifecycle#close} describes. */
-  void close(Consumer<@Nullable MemberNode> release) {
-    lifecycle.close(release);
+  void close(State last, Consumer<@Nullable MemberNode> release) {
+    lifecycle.close(last, release);
   }
 }

@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -821,14 +822,15 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Prepares this node for the replacement of its process while its containers keep running. When
-   * this method has returned, end the JVM without closing the node, because closing stops all
-   * tasks. A node that is started with the same data directory then takes the containers over.
+   * Prepares this node for the replacement of its process while its containers keep running. Most
+   * applications need {@link #detach(Duration)} instead. When this method has returned, end the JVM
+   * without closing the node, because closing stops all tasks. A node that is started with the same
+   * data directory then takes the containers over.
    *
    * <p>The node accepts no new tasks from now on, and a leader hands over its leadership. Tasks
    * that are fenced or have a {@code StopAfter} policy are stopped first, because no process could
-   * enforce their leases during the restart. The swarm replaces them as usual. See {@code
-   * docs/installation.md} in the manual.
+   * enforce their leases during the restart. The swarm replaces them as usual. If the process
+   * outlasts a positive wait, the node stays prepared, and {@link #troubles} says so.
    *
    * @param wait for how long the managers wait for the node before they move its tasks, at most one
    *     hour. With zero, the leader is not asked, and the usual timeouts apply
@@ -838,6 +840,11 @@ public final class SwarmNode implements AutoCloseable {
    * @since 0.6.0
    */
   public void prepareRestart(Duration wait) {
+    checkWait(wait);
+    requireMember().prepareRestart(wait);
+  }
+
+  private static void checkWait(Duration wait) {
     Check.of("SwarmNode")
         .that(
             !wait.isNegative() && wait.compareTo(RestartNotice.MAX_WAIT) <= 0,
@@ -845,7 +852,41 @@ public final class SwarmNode implements AutoCloseable {
             wait,
             "0 to 1 hour")
         .orThrow();
-    requireMember().prepareRestart(wait);
+  }
+
+  /**
+   * Ends this node for a redeployment of its application, and leaves its containers and their
+   * networks running. A node that is started with the same data directory adopts them.
+   *
+   * <pre>{@code
+   * SwarmNode node = SwarmNode.builder(Path.of("data")).start();
+   * Runtime.getRuntime().addShutdownHook(new Thread(() -> node.detach(Duration.ofMinutes(2))));
+   * }</pre>
+   *
+   * <p>This method does what {@link #prepareRestart} does, and also stops Java tasks and host
+   * processes. It then releases the node's threads, ports and data directory. If no leader confirms
+   * the wait within 15 seconds, it logs a warning and detaches all the same. Further calls, also of
+   * {@link #close}, have no effect, and methods that need a swarm throw an {@link
+   * UnavailableException}.
+   *
+   * <p>Until the next process has had a session with the leader, its own call of this method asks
+   * only for the rest of the wait, so failed starts do not prolong it. See {@code
+   * docs/containers-on-several-machines.md} in the manual.
+   *
+   * @param wait for how long the managers wait for the node before they move its tasks, at most one
+   *     hour. With zero, the leader is not asked, and the usual timeouts apply
+   * @throws io.swarm4j.model.InvalidSpecException if {@code wait} is negative or above one hour.
+   *     The node then continues as before
+   * @since 0.11.0
+   */
+  public void detach(Duration wait) {
+    checkWait(wait);
+    Duration limit = closeLimit();
+    end(State.DETACHED, (member, caller) -> member.detach(wait, limit, caller));
+  }
+
+  private Duration closeLimit() {
+    return Host.closeLimit(() -> requireMember().local().known());
   }
 
   /**
@@ -855,7 +896,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   @Override
   public void close() {
-    close(Host.closeLimit(() -> requireMember().local().known()));
+    close(closeLimit());
   }
 
   /**
@@ -869,6 +910,10 @@ public final class SwarmNode implements AutoCloseable {
    * Afterwards, methods that need a swarm throw an {@link UnavailableException} that says that the
    * node is closed.
    *
+   * <p>Containers and their networks stay if the node has not begun to adopt them, or if its
+   * runtime is detached. They also stay, with a warning, if the managers still wait for the restart
+   * that an earlier process has announced, and this process has not reached them yet.
+   *
    * <p>Every step of closing runs even if an earlier step has failed, and the first failure is
    * thrown at the end. An exception from the {@code close} method of a runtime is only logged.
    *
@@ -878,12 +923,22 @@ public final class SwarmNode implements AutoCloseable {
    */
   public void close(Duration limit) {
     Duration bounded = Host.boundedCloseLimit(limit);
+    end(State.CLOSED, (member, caller) -> member.close(bounded, caller));
+  }
+
+  /**
+   * Ends this node, unless another call has done so.
+   *
+   * @param ending ends the running components, and receives the host of a cluster member's API
+   */
+  private void end(State last, BiConsumer<MemberNode, @Nullable Host> ending) {
     Uninterruptibly.run(
         time(),
         "swarm-" + hostname() + "-",
         () ->
             Closeables.runAll(
-                this::stopFormation, () -> operations.close(member -> release(member, bounded))));
+                this::stopFormation,
+                () -> operations.close(last, member -> release(member, last, ending))));
   }
 
   private void stopFormation() {
@@ -893,18 +948,19 @@ public final class SwarmNode implements AutoCloseable {
     }
   }
 
-  private void release(@Nullable MemberNode member, Duration limit) {
+  private void release(
+      @Nullable MemberNode member, State last, BiConsumer<MemberNode, @Nullable Host> ending) {
     ClusterMember cluster = clusterMember;
     Closeables.runAll(
         () -> {
           if (member != null) {
-            member.close(limit, cluster == null ? null : cluster.host());
+            ending.accept(member, cluster == null ? null : cluster.host());
           }
         },
         background::close,
         // The directory is released last, because a step of cluster formation may still write to
         // it.
         () -> Closeables.quietly(directory),
-        () -> membership.completeExceptionally(new UnavailableException("this node is closed")));
+        () -> membership.completeExceptionally(new UnavailableException(last.description())));
   }
 }

@@ -29,6 +29,7 @@ import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.config.NodeAddresses;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.config.NodeSettings;
+import io.swarm4j.node.internal.config.RestartDeadline;
 import io.swarm4j.node.internal.formation.FormationFile;
 import io.swarm4j.node.internal.formation.MemberLists;
 import io.swarm4j.node.internal.membership.DataPlanes;
@@ -651,6 +652,9 @@ public final class SwarmNodeBuilder {
     new WorkerOverview(addedRuntimes, time.now())
         .logInCluster(members == null ? List.of() : members.entries());
     NodeDirectory opened = NodeDirectory.open(directory, unlockKey);
+    if (RestartDeadline.isKeptByCaller(this)) {
+      opened.leaveDeadlineToCaller();
+    }
     List<String> seeds = members == null ? managers : members.entries();
     SwarmNode node =
         Closeables.startOrUndo(() -> new SwarmNode(settings, opened, seeds), opened::close);

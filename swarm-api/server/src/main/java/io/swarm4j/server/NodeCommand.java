@@ -12,7 +12,9 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
+import io.swarm4j.node.internal.config.RestartDeadline;
 import io.swarm4j.store.seal.LockedException;
+import io.swarm4j.time.RealTime;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -339,7 +341,7 @@ public class NodeCommand implements Callable<Integer> {
    * Fails before the node registers, which would make the managers believe that it has returned.
    */
   private void requirePortsDuringRestart() {
-    if (new RestartDeadline(data).isSet()) {
+    if (new RestartDeadline(data, new RealTime()).isSet()) {
       List<String> problems = LocalPorts.problems(LocalPorts.endpoints(this::written), List.of());
       if (!problems.isEmpty()) {
         throw new UnavailableException(
@@ -424,7 +426,7 @@ public class NodeCommand implements Callable<Integer> {
     return new NodeProcess(
         node,
         new Launch(programArguments, repeatable, settings(), file),
-        new RestartDeadline(data),
+        new RestartDeadline(data, new RealTime()),
         runtime.engine(images) != null,
         out);
   }
@@ -445,6 +447,7 @@ public class NodeCommand implements Callable<Integer> {
 
   private SwarmNodeBuilder builder(@Nullable SwarmSocket forTasks) {
     SwarmNodeBuilder builder = SwarmNode.builder(data).publishOnLocalhost(true);
+    RestartDeadline.keepForCaller(builder);
     if (listen != null) {
       builder.listen(listen);
     }

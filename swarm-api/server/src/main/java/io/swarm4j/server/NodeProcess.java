@@ -5,6 +5,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.internal.config.NodeDirectory;
+import io.swarm4j.node.internal.config.RestartDeadline;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import java.io.IOException;
@@ -286,7 +287,7 @@ final class NodeProcess {
     }
     out.println("the node could not start; its containers keep running");
     try {
-      prepareNode(deadline.remaining(), true);
+      prepareNode(deadline.remainingOrBegin(RestartCommand.DEFAULT_WAIT), true);
     } finally {
       halt(1);
     }

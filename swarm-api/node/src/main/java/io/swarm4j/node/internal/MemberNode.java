@@ -24,9 +24,13 @@ import io.swarm4j.internal.network.NodeNetworks;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.NodeTiming;
+import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.UserSpacePlane;
@@ -120,6 +124,9 @@ public final class MemberNode implements AutoCloseable {
   private static final Duration RESOLVE_LIMIT = Duration.ofSeconds(5);
   private static final Duration RENEW_LIMIT = Duration.ofSeconds(30);
 
+  /** How long a closing node waits for the leader to withdraw a task that has ended. */
+  private static final Duration WITHDRAWAL_DELAY = Duration.ofMillis(500);
+
   /** How long to wait for tasks to exit after they have been killed. */
   private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
@@ -155,6 +162,7 @@ public final class MemberNode implements AutoCloseable {
   private final AddressWatch addresses;
   private final DiskReserve reserve;
   private final OwnTasks tasks;
+  private final RestartAnnouncement restart;
   private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
   private volatile NodeSettings settings;
   private volatile AuditTrail audit;
@@ -169,6 +177,9 @@ public final class MemberNode implements AutoCloseable {
   private volatile boolean awaitsFormation;
 
   private volatile boolean closed;
+  private volatile boolean endsTasks;
+  private volatile boolean agentStarted;
+  private volatile @Nullable SavedNetworkState savedState;
 
   /**
    * Assembles the node, which does not start until {@link #start} is called.
@@ -206,6 +217,7 @@ public final class MemberNode implements AutoCloseable {
     try {
       connections = resources.own(new GrpcEventLoops(name + "-net", time));
       roles = resources.own(time.newLoop(name + "-role"));
+      restart = new RestartAnnouncement(directory.restartDeadline(time), roles);
       agentLoop = resources.own(vitalLoops.newLoop(name + "-agent"));
       watchLoop = resources.own(time.newLoop(name + "-watch"));
       known =
@@ -261,9 +273,7 @@ public final class MemberNode implements AutoCloseable {
                   time.newChance(),
                   withClockSync(orLocalLeader(remote)),
                   names());
-      tasks =
-          resources.own(
-              new OwnTasks(agent.node(), address, time, () -> roles.execute(this::forgetSwarm)));
+      tasks = resources.own(new OwnTasks(agent.node(), address, time, new TaskEvents()));
       agent.tell(tasks);
       agent.countConnectionsOf(this::takeConnections);
       NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
@@ -508,7 +518,7 @@ public final class MemberNode implements AutoCloseable {
   public void formed(Consumer<@Nullable Host> listener) {
     supervisor.onHostChange(listener);
     awaitsFormation = false;
-    afterOwnElection(agent::start);
+    afterOwnElection(this::startAgent);
   }
 
   /** Returns whether {@link #formed} has yet to be called for this member of a cluster. */
@@ -590,10 +600,10 @@ public final class MemberNode implements AutoCloseable {
     // Save the network state to disk if tasks can outlive this process, so that a restarted node
     // can keep serving them. Tasks that run inside this JVM end with the process.
     if (!(runtime instanceof JvmRuntime)) {
-      resources
-          .own(
-              new SavedNetworkState(directory.networkState(), own, state, roles, this::needsOthers))
-          .start();
+      SavedNetworkState saved =
+          new SavedNetworkState(directory.networkState(), own, state, roles, this::needsOthers);
+      savedState = saved;
+      saved.start();
     }
     // The member of an application keeps no reserve, because its tasks are its own code.
     if (!runtime.describe().engineVersion().equals("swarm4j-jvm")) {
@@ -603,9 +613,23 @@ public final class MemberNode implements AutoCloseable {
       dataPlane.start();
     }
     if (!awaitsFormation) {
-      afterOwnElection(agent::start);
+      afterOwnElection(this::startAgent);
     }
     afterOwnElection(this::reportToLeader);
+  }
+
+  /** Starts the agent, unless the node has begun to close without it. */
+  private synchronized void startAgent() {
+    if (!closed) {
+      agent.start();
+      agentStarted = true;
+    }
+  }
+
+  /** Keeps the agent from starting from now on, and returns whether it has started. */
+  private synchronized boolean markClosed() {
+    closed = true;
+    return agentStarted;
   }
 
   /**
@@ -795,7 +819,20 @@ public final class MemberNode implements AutoCloseable {
    * closes the agent.
    */
   public void endTasks(Duration limit) {
+    endsTasks = true;
     Closeables.runAll(() -> awaitEndOfTasks(limit), () -> Closeables.quietly(agent));
+  }
+
+  /**
+   * Takes a task that has ended during the node's shutdown out of the node's own data plane, unless
+   * the leader does so first. A node that is shutting down may get no further state.
+   */
+  private void withdraw(TaskId id, TaskStatus end) {
+    Task known = state.view().task(id);
+    if (known != null && !known.state().isTerminal()) {
+      supervisor.suspendFollowing();
+      state.change(state.view().revision() + 1, List.of(known.withStatus(end)), List.of());
+    }
   }
 
   private void awaitEndOfTasks(Duration limit) {
@@ -833,15 +870,68 @@ public final class MemberNode implements AutoCloseable {
 
   /** Prepares the agent for a restart in place, and then hands over this node's leadership. */
   public void prepareRestart(Duration wait) {
-    if (agent.hasSession() && !wait.isZero()) {
-      incarnations.countRestart();
+    beginRestart(wait);
+    try {
+      // A closed agent never answers, so the wait also ends when the node has stopped.
+      Joining.await(
+          CompletableFuture.anyOf(agent.prepareRestart(wait).toCompletableFuture(), stopped));
+    } catch (RuntimeException unconfirmed) {
+      restart.refused(agent.hasSession());
+      throw unconfirmed;
     }
-    // A closed agent never answers, so the wait also ends when the node has stopped.
-    Joining.await(
-        CompletableFuture.anyOf(agent.prepareRestart(wait).toCompletableFuture(), stopped));
+    if (!closed) {
+      restart.confirmed(wait);
+      restart.expectEndWithin(wait);
+    }
+    giveUpLeadership();
+  }
+
+  private void beginRestart(Duration wait) {
+    if (agent.hasSession()) {
+      restart.sessionOpened();
+      if (!wait.isZero()) {
+        incarnations.countRestart();
+      }
+    }
+    restart.begin();
+  }
+
+  private void giveUpLeadership() {
     ManagerPart part = manager();
     if (part != null && part.manager().isLeading() && !part.isOnlyManager()) {
       part.giveUpLeadership();
+    }
+  }
+
+  Optional<Trouble> restartTrouble() {
+    return restart.trouble();
+  }
+
+  /**
+   * Asks the managers to wait, stops the tasks that cannot outlast this process, and releases the
+   * node's resources. The other containers and their networks stay.
+   *
+   * @param caller see {@link #close(Duration, Host)}
+   */
+  public void detach(Duration wait, Duration limit, @Nullable Host caller) {
+    Closeables.runAll(
+        () -> announceDetachment(wait, limit),
+        this::markClosed,
+        () -> Closeables.quietly(agent::detach),
+        this::giveUpLeadership,
+        () -> release(caller, true));
+  }
+
+  private void announceDetachment(Duration wanted, Duration limit) {
+    beginRestart(wanted);
+    Duration wait = restart.limit(wanted);
+    // A member whose cluster has not formed has no agent that could ask the leader.
+    if (!awaitsFormation && Joining.await(agent.prepareToDetach(wait, limit))) {
+      restart.confirmed(wait);
+    } else if (!wait.isZero()) {
+      LOG.warn(
+          "no leader has confirmed that it will wait for this node, which detaches all the same; the"
+              + " managers may replace its tasks if it does not return in time");
     }
   }
 
@@ -898,12 +988,37 @@ public final class MemberNode implements AutoCloseable {
    *     otherwise
    */
   public void close(Duration limit, @Nullable Host caller) {
-    closed = true;
+    boolean adopts = markClosed();
+    if (agent.hasSession()) {
+      restart.sessionOpened();
+    }
+    if (!endsTasks && restart.isAwaitedFromEarlierProcess()) {
+      LOG.warn(
+          "this node is closed before it has returned from its announced restart, so its containers keep"
+              + " running; to stop them, start the node, wait until it is ready, and close it again");
+      Closeables.runAll(() -> Closeables.quietly(agent::detach), () -> release(caller, true));
+      return;
+    }
+    boolean leavesSwarm = endsTasks;
     Closeables.runAll(
         () -> endTasks(limit),
+        () -> {
+          boolean leavesContainers =
+              !leavesSwarm && (!adopts || !runtime.detachableTasks().isEmpty());
+          if (!leavesContainers) {
+            restart.clear();
+          }
+          release(caller, leavesContainers);
+        });
+  }
+
+  private void release(@Nullable Host caller, boolean leavesContainers) {
+    SavedNetworkState saved = savedState;
+    Closeables.runAll(
         () -> withdrawCalls(caller),
         () -> withdrawCalls(supervisor.host()),
         this::handOverLeadership,
+        () -> Closeables.quietly(saved == null ? null : leavesContainers ? saved::keep : saved),
         supervisor::close,
         resources::close,
         () -> stopped.complete(null));
@@ -919,6 +1034,27 @@ public final class MemberNode implements AutoCloseable {
     ManagerPart part = manager();
     if (part != null) {
       part.handOver();
+    }
+  }
+
+  private final class TaskEvents implements OwnTasks.Events {
+    @Override
+    public void reachedLeader() {
+      roles.execute(restart::sessionOpened);
+    }
+
+    @Override
+    public void ended(TaskId task, TaskStatus status) {
+      if (endsTasks) {
+        boolean follows = agent.hasSession() || manager() != null;
+        watchLoop.schedule(
+            follows ? WITHDRAWAL_DELAY : Duration.ZERO, () -> withdraw(task, status));
+      }
+    }
+
+    @Override
+    public void vacated() {
+      roles.execute(MemberNode.this::forgetSwarm);
     }
   }
 

@@ -125,6 +125,7 @@ public final class MemberTroubles {
     if (found.isEmpty() && part != null) {
       part.progress().stall().ifPresent(found::add);
     }
+    node.restartTrouble().ifPresent(found::add);
     return found;
   }
 

@@ -74,7 +74,9 @@ public final class NodeLifecycle<M> {
     /** The node is stopping its tasks and releasing its resources. */
     CLOSING("this node is closing"),
     /** The node has released its resources. This state is final. */
-    CLOSED("this node is closed");
+    CLOSED("this node is closed"),
+    /** The node is closed, and has left its containers running. */
+    DETACHED("this node was detached");
 
     private final String description;
 
@@ -89,7 +91,7 @@ public final class NodeLifecycle<M> {
 
     /** Returns whether the node has been asked to close. */
     public boolean isClosingOrClosed() {
-      return this == CLOSING || this == CLOSED;
+      return this == CLOSING || this == CLOSED || this == DETACHED;
     }
 
     /** Returns the error for a call that needs a running member, which this state lacks. */
@@ -101,7 +103,7 @@ public final class NodeLifecycle<M> {
                 "This node is not part of a swarm. Call init or join first, or use \"docker swarm"
                     + " init\" or \"docker swarm join\".");
         case SUSPENDED -> new UnavailableException(NOT_RESUMED);
-        case CLOSING, CLOSED ->
+        case CLOSING, CLOSED, DETACHED ->
             new UnavailableException(description + "; start a new node on its data directory");
         default -> new UnavailableException(description + "; try again when that has finished");
       };
@@ -195,6 +197,8 @@ public final class NodeLifecycle<M> {
   private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
   private volatile Status<M> status; // Written only on the loop.
 
+  private volatile State lastState = State.CLOSED;
+
   // The remaining fields are confined to the loop.
   private final Queue<Request> waiting = new ArrayDeque<>();
   private @Nullable Transition running;
@@ -263,11 +267,12 @@ public final class NodeLifecycle<M> {
    *
    * @param release stops the node's components, which are null if the node is not a member
    */
-  public void close(Consumer<@Nullable M> release) {
+  public void close(State last, Consumer<@Nullable M> release) {
     Transition transition = Joining.await(beginClose()).orElse(null);
     if (transition == null) {
       return;
     }
+    lastState = last;
     Closeables.runAll(
         () -> release.accept(transition.member()),
         () -> Joining.await(transition.end()),
@@ -284,7 +289,7 @@ public final class NodeLifecycle<M> {
           proceed();
         });
     return orOnceClosed(
-        request.granted, late -> late.completeExceptionally(operation.errorIn(State.CLOSED)));
+        request.granted, late -> late.completeExceptionally(operation.errorIn(lastState)));
   }
 
   /** Begins the operation if the current state allows it, and otherwise yields an empty result. */
@@ -363,7 +368,7 @@ public final class NodeLifecycle<M> {
   private void ended(Transition transition, State next, @Nullable M member) {
     if (transition != running) {
       // Only the transition that closes the node is never registered as running.
-      status = new Status<>(State.CLOSED, null);
+      status = new Status<>(lastState, null);
       return;
     }
     running = null;

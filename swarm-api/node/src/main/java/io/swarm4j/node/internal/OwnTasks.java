@@ -42,21 +42,30 @@ final class OwnTasks implements AgentListener, AutoCloseable {
           + " or move its data directory aside, before it joins again";
 
   private final Time time;
-  private final Runnable vacated;
+  private final Events events;
   private final FollowedState state = new FollowedState();
   private final Map<TaskId, List<Network>> networks = new HashMap<>();
   private Node self;
+
+  /** Notifies the rest of the node. The methods must not block. */
+  interface Events {
+    /** Called when a session has delivered the node's assignments. */
+    void reachedLeader();
+
+    void ended(TaskId task, TaskStatus status);
+
+    /** Called when a node that was removed from the swarm has stopped its tasks. */
+    void vacated();
+  }
 
   /**
    * Creates a local view of the swarm that initially has no tasks and only this node. The node's
    * state is {@code UNKNOWN}.
    *
    * @param address the address at which the node's tasks are reached
-   * @param vacated a callback that runs when the node has been removed from the swarm and has
-   *     stopped all its tasks
    */
-  OwnTasks(NodeId node, String address, Time time, Runnable vacated) {
-    this.vacated = vacated;
+  OwnTasks(NodeId node, String address, Time time, Events events) {
+    this.events = events;
     this.time = time;
     NodeStatus status = new NodeStatus(NodeState.UNKNOWN, "", address, time.now());
     NodeSpec spec = NodeSpec.of(NodeRole.WORKER);
@@ -95,6 +104,9 @@ final class OwnTasks implements AgentListener, AutoCloseable {
 
   @Override
   public void inReach(boolean reached) {
+    if (reached) {
+      events.reachedLeader();
+    }
     NodeState now = reached ? NodeState.READY : NodeState.DISCONNECTED;
     change(known -> known.withStatus(known.status().to(now, "", time.now())));
   }
@@ -102,7 +114,7 @@ final class OwnTasks implements AgentListener, AutoCloseable {
   @Override
   public void expelled(CompletionStage<Void> ended) {
     change(known -> known.withStatus(known.status().to(NodeState.DOWN, REMOVED, time.now())));
-    ended.thenRun(vacated);
+    ended.thenRun(events::vacated);
   }
 
   @Override
@@ -148,6 +160,9 @@ final class OwnTasks implements AgentListener, AutoCloseable {
 
   @Override
   public void changed(TaskId id, TaskStatus status) {
+    if (status.state().isTerminal()) {
+      events.ended(id, status);
+    }
     Task known = state.view().task(id);
     if (known != null) {
       change(List.of(known.withStatus(status)), List.of());

@@ -242,13 +242,14 @@ class NodeLifecycleTest {
     List<CompletableFuture<Optional<NodeLifecycle<String>.Transition>>> second = new ArrayList<>();
 
     lifecycle.close(
+        State.CLOSED,
         components -> {
           released.add(components);
           second.add(lifecycle.beginClose().toCompletableFuture());
           settle();
           assertThat(second.get(0)).isNotDone();
         });
-    lifecycle.close(released::add);
+    lifecycle.close(State.CLOSED, released::add);
 
     assertThat(second.get(0).join()).isEmpty();
     assertThat(released).containsExactly("components");
@@ -262,6 +263,7 @@ class NodeLifecycleTest {
     assertThatThrownBy(
             () ->
                 lifecycle.close(
+                    State.CLOSED,
                     components -> {
                       throw new IllegalStateException("the disk is gone");
                     }))
@@ -274,7 +276,7 @@ class NodeLifecycleTest {
   @EnumSource(Operation.class)
   void aClosedNodeRejectsEveryOperation(Operation operation) {
     restIn(State.WORKER);
-    lifecycle.close(components -> {});
+    lifecycle.close(State.CLOSED, components -> {});
 
     assertThatThrownBy(() -> lifecycle.run(operation, transition -> {}))
         .isInstanceOf(UnavailableException.class)

@@ -20,6 +20,7 @@ import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
+import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -77,6 +78,7 @@ public final class NodeDirectory implements AutoCloseable {
   private static final byte[] KEY_CONTEXT = {'N'};
 
   private final Path path;
+  private volatile boolean callerKeepsDeadline;
   private final @Nullable DirectoryLock lock;
 
   /**
@@ -563,6 +565,16 @@ public final class NodeDirectory implements AutoCloseable {
       throw new StorageException(
           "cannot delete the log in " + path + ": " + FileErrors.reason(failed, path), failed);
     }
+  }
+
+  /** Returns the stored end of the managers' wait, or null if the node's caller keeps it. */
+  public @Nullable RestartDeadline restartDeadline(Time time) {
+    return callerKeepsDeadline ? null : new RestartDeadline(path, time);
+  }
+
+  /** Leaves the {@link RestartDeadline} to the node's caller, as an installed node needs. */
+  public void leaveDeadlineToCaller() {
+    callerKeepsDeadline = true;
   }
 
   /** Removes the node's membership. A log with entries is moved aside, together with its keys. */

@@ -229,6 +229,15 @@ public final class SavedNetworkState implements AutoCloseable {
   }
 
   /**
+   * Saves the latest state for the node's next process, and prevents further saves. This method can
+   * be called from any thread.
+   */
+  public synchronized void keep() throws IOException {
+    closed = true;
+    save();
+  }
+
+  /**
    * Deletes the file with the saved network state, and prevents further saves. The file is no
    * longer needed once the node has stopped its tasks. This method can be called from any thread.
    */
