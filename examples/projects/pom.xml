@@ -14,6 +14,8 @@
 
   <modules>
     <module>plain</module>
+    <module>containers</module>
+    <module>machines</module>
     <module>spring-boot-3</module>
     <module>cluster</module>
     <module>tomcat</module>
