@@ -31,6 +31,18 @@ public interface LogSink {
    */
   default void lost() {}
 
+  /**
+   * Called instead of {@link #end} if the rest of the log cannot be read. The default
+   * implementation calls {@link #lost} and {@link #end}.
+   *
+   * @param why a description of the cause, for people
+   * @since 0.11.0
+   */
+  default void failed(String why) {
+    lost();
+    end();
+  }
+
   /** Called once after the last line, unless the reading was closed first. */
   void end();
 

@@ -30,8 +30,13 @@ final class LogStream implements TaskStreams.OpenStream, LogSink {
     try {
       reading = container.logs(options, this);
     } catch (RuntimeException refused) {
-      outlet.mark(new FromTask.End(new Outcome.Failed(Cause.REFUSED, Failures.message(refused))));
+      failed(Failures.message(refused));
     }
+  }
+
+  @Override
+  public void failed(String why) {
+    outlet.mark(new FromTask.End(new Outcome.Failed(Cause.REFUSED, why)));
   }
 
   @Override

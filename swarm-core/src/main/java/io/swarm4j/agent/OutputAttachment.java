@@ -20,7 +20,7 @@ final class OutputAttachment implements LogSink, Interaction {
 
   OutputAttachment(Container container, ExecStreams streams) {
     this.streams = streams;
-    this.exit = outputDone.thenCombine(container.exit(), (done, ended) -> ended.code());
+    this.exit = outputDone.thenCompose(done -> container.exit()).thenApply(Container.Exit::code);
     this.reading = container.logs(FROM_NOW_ON, this);
   }
 
@@ -40,6 +40,11 @@ final class OutputAttachment implements LogSink, Interaction {
   @Override
   public void end() {
     outputDone.complete(null);
+  }
+
+  @Override
+  public void failed(String why) {
+    outputDone.completeExceptionally(new IOException(why));
   }
 
   @Override

@@ -15,7 +15,8 @@ public interface LogReceiver {
   default void gap(LogGap gap) {}
 
   /**
-   * Called once after the last line, unless the subscription was closed earlier.
+   * Called once after the last line, unless the subscription was closed earlier. If the manager is
+   * demoted, leaves, detaches or closes, the log ends early, after a gap.
    *
    * @param gaps all gaps that were reported during the subscription
    */

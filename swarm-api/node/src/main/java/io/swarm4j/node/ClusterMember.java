@@ -406,7 +406,13 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       file.save(Phase.FORMED, members);
     }
     phase = Phase.FORMED;
-    node.confirm(backend::use);
+    node.confirm(
+        manager -> {
+          if (manager == null) {
+            host.taskAccess().endLogs();
+          }
+          backend.use(manager);
+        });
     onMember.run();
   }
 

@@ -7,9 +7,11 @@ import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.stream.LogSubscription;
 import io.swarm4j.stream.SerialWork;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,7 @@ final class PushedLogs implements LogReceiver, HeapUse, AutoCloseable {
   private final ConcurrentLinkedQueue<Runnable> calls = new ConcurrentLinkedQueue<>();
   private final SerialWork delivery;
   private final LogPrefetch prefetch = new LogPrefetch();
+  private final CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
   private volatile boolean closed;
 
   PushedLogs(Executor threads, LogReceiver receiver) {
@@ -53,7 +56,19 @@ final class PushedLogs implements LogReceiver, HeapUse, AutoCloseable {
 
   @Override
   public void end(List<LogGap> gaps) {
-    call(() -> receiver.end(gaps));
+    call(
+        () -> {
+          receiver.end(gaps);
+          over.complete(null);
+        });
+  }
+
+  /**
+   * Returns a future that completes when the receiver has had its end, or the subscription is
+   * closed.
+   */
+  CompletableFuture<@Nullable Void> over() {
+    return over;
   }
 
   private void call(Runnable call) {
@@ -65,7 +80,8 @@ final class PushedLogs implements LogReceiver, HeapUse, AutoCloseable {
     }
   }
 
-  private void deliver() {
+  /** Makes the waiting calls. Only on virtual time may another class call this method. */
+  void deliver() {
     for (Runnable call = calls.poll(); call != null && !closed; call = calls.poll()) {
       try {
         call.run();
@@ -80,6 +96,7 @@ final class PushedLogs implements LogReceiver, HeapUse, AutoCloseable {
   public void close() {
     closed = true;
     prefetch.close();
+    over.complete(null);
   }
 
   @Override

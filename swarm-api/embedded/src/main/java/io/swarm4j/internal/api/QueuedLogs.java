@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 
 /**
  * A pull subscription to task logs, which buffers a bounded amount of lines in a queue until the
@@ -28,7 +27,7 @@ final class QueuedLogs implements Logs, LogReceiver {
   private static final Duration VIRTUAL_LIMIT = Duration.ofDays(1);
 
   private final Waiting waiting;
-  private final Consumer<QueuedLogs> onOver;
+
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition arrived = lock.newCondition();
   private ArrayDeque<LogEntry> entries = new ArrayDeque<>();
@@ -43,14 +42,8 @@ final class QueuedLogs implements Logs, LogReceiver {
   private final LogPrefetch prefetch = new LogPrefetch();
   private boolean over;
 
-  /**
-   * Creates an empty queue.
-   *
-   * @param onOver called when the log stream has ended or is closed
-   */
-  QueuedLogs(Waiting waiting, Consumer<QueuedLogs> onOver) {
+  QueuedLogs(Waiting waiting) {
     this.waiting = waiting;
-    this.onOver = onOver;
   }
 
   void begin(LogSubscription begun) {
@@ -94,7 +87,6 @@ final class QueuedLogs implements Logs, LogReceiver {
     } finally {
       lock.unlock();
     }
-    onOver.accept(this);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.CallbackExecutor;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.TaskId;
@@ -15,11 +16,13 @@ import io.swarm4j.stream.LogBroker;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.stream.LogSource;
+import io.swarm4j.stream.LogSubscription;
 import io.swarm4j.stream.TaskConsole;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.OpenOperations;
 import java.net.Socket;
 import java.time.Duration;
@@ -34,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * that serve these streams and run user callbacks.
  */
 public final class TaskAccess implements AutoCloseable {
+  /** How long closing waits for the receivers of logs to take their last lines and their end. */
+  private static final Duration LAST_DELIVERY = Duration.ofSeconds(2);
+
   private final Waiting waiting;
   private final Loop loop;
   private final @Nullable BlockingWork work;
@@ -43,7 +49,9 @@ public final class TaskAccess implements AutoCloseable {
   private final LogBroker broker;
   private final TaskConsole console;
   private final NodeStreams streams;
-  private final OpenOperations<QueuedLogs> readings;
+  private final Supplier<View> views;
+  private final OpenOperations<OpenLog> readings;
+  private final OpenOperations<PushedLogs> deliveries;
   private final ServiceConnections connections;
 
   public TaskAccess(
@@ -57,6 +65,8 @@ public final class TaskAccess implements AutoCloseable {
     this.waiting = waiting;
     this.streams = streams;
     this.readings = new OpenOperations<>();
+    this.deliveries = new OpenOperations<>();
+    this.views = views;
     Time time = waiting.time();
     this.loop = time.newLoop("swarm-" + name + "-streams");
     this.work =
@@ -80,6 +90,8 @@ public final class TaskAccess implements AutoCloseable {
     this.waiting = whole.waiting;
     this.streams = whole.streams;
     this.readings = whole.readings;
+    this.deliveries = whole.deliveries;
+    this.views = state::known;
     this.loop = whole.loop;
     this.work = whole.work;
     this.threads = whole.threads;
@@ -129,21 +141,44 @@ public final class TaskAccess implements AutoCloseable {
   }
 
   Logs logs(LogSource source, LogQuery query) {
-    QueuedLogs queued = new QueuedLogs(waiting, readings::remove);
-    readings.add(queued);
-    queued.begin(broker.read(source, query, queued));
+    QueuedLogs queued = new QueuedLogs(waiting);
+    queued.begin(read(source, query, queued));
     return queued;
   }
 
   AutoCloseable logs(LogSource source, LogQuery query, LogReceiver receiver) {
     PushedLogs pushed = new PushedLogs(threads, receiver);
-    pushed.begin(broker.read(source, query, pushed));
+    deliveries.add(pushed);
+    Callbacks.thenRun(pushed.over(), () -> deliveries.remove(pushed));
+    pushed.begin(read(source, query, pushed));
     return pushed;
+  }
+
+  private LogSubscription read(LogSource source, LogQuery query, LogReceiver receiver) {
+    OpenLog log = new OpenLog(source, views, receiver, readings::remove);
+    readings.add(log);
+    return log.begin(broker.read(source, query, log));
+  }
+
+  /**
+   * Ends all open logs with a gap, because this manager can no longer serve them. This method does
+   * not block.
+   */
+  public void endLogs() {
+    readings.forEach(
+        log -> log.abort("the manager that has served this log has stopped; read the log again"));
   }
 
   @Override
   public void close() {
-    readings.forEach(QueuedLogs::close); // This wakes up blocked readers.
+    endLogs();
+    if (work == null) {
+      deliveries.forEach(PushedLogs::deliver);
+    } else if (!deliveries.snapshot().isEmpty()) {
+      CompletableFuture<?>[] last =
+          deliveries.snapshot().stream().map(PushedLogs::over).toArray(CompletableFuture[]::new);
+      Closeables.quietly(() -> waiting.join(CompletableFuture.allOf(last), LAST_DELIVERY));
+    }
     results.close();
     callbacks.close();
     if (work != null) {

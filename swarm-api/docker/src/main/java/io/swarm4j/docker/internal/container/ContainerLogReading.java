@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * in whole seconds. If {@code tail} is combined with a single stream or with {@code since}, this
  * class therefore reads the whole log first and keeps the last matching lines. In follow mode it
  * then continues after the last line that it has seen. It also reconnects and continues in that way
- * if the engine ends the stream while the container is still running.
+ * if the engine ends the stream while the container is still running. Any other stream that breaks
+ * is reported as a failure, without its incomplete line.
  */
 public final class ContainerLogReading implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -177,11 +178,13 @@ public final class ContainerLogReading implements AutoCloseable {
 
   /**
    * Handles the end of the engine's stream in follow mode. Reconnects after a pause if the engine
-   * is unreachable or the container is still running, and otherwise runs {@code atEnd}.
+   * is unreachable or the container is still running, and otherwise runs {@code atEnd} or reports
+   * the failure.
    */
   private void after(@Nullable Throwable cause, Runnable atEnd) {
+    Runnable last = cause == null ? atEnd : () -> fail(cause);
     if (tools.isClosed()) {
-      atEnd.run();
+      last.run();
     } else if (cause != null && EngineFailures.isOutage(cause)) {
       resumeLater();
     } else if (cause == null || EngineFailures.isTransientServerError(cause)) {
@@ -192,11 +195,18 @@ public final class ContainerLogReading implements AutoCloseable {
                 if (Boolean.TRUE.equals(runs)) {
                   resumeLater();
                 } else {
-                  tools.work().execute(atEnd);
+                  tools.work().execute(last);
                 }
               });
     } else {
-      atEnd.run(); // Ends the reading, because the container was removed or its log cannot be read.
+      last.run(); // The container was removed, or its log cannot be read.
+    }
+  }
+
+  private void fail(Throwable cause) {
+    if (!isClosed()) {
+      sink.failed(
+          "the container engine has not delivered the whole log: " + EngineFailures.text(cause));
     }
   }
 
@@ -231,6 +241,8 @@ public final class ContainerLogReading implements AutoCloseable {
     public void ended(@Nullable Throwable cause) {
       if (options.follow() && !isClosed()) {
         after(cause, this::finish);
+      } else if (cause != null) {
+        fail(cause);
       } else {
         finish();
       }
@@ -269,6 +281,8 @@ public final class ContainerLogReading implements AutoCloseable {
     public void ended(@Nullable Throwable cause) {
       if (options.follow() && cause != null && !isClosed()) {
         after(cause, this::finish);
+      } else if (cause != null) {
+        fail(cause);
       } else {
         finish();
       }

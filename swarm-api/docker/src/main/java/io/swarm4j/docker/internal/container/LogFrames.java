@@ -14,6 +14,12 @@ import java.util.Map;
  */
 abstract class LogFrames extends EngineStream<Frame> {
   /**
+   * The type of the frame in which the engine reports its own error. docker-java passes it on as
+   * raw output.
+   */
+  private static final byte ENGINE_ERROR = 3;
+
+  /**
    * The incomplete last line of standard output and of standard error. This map is also the lock
    * that is held while lines are delivered. Locking this object instead would make a thread that
    * closes the log wait for a slow reader.
@@ -22,6 +28,7 @@ abstract class LogFrames extends EngineStream<Frame> {
 
   private final Map<Stream, PodmanLines> ofPodman = new EnumMap<>(Stream.class);
   private final boolean podman;
+  private boolean hasRawOutput;
 
   LogFrames(boolean podman) {
     this.podman = podman;
@@ -45,6 +52,12 @@ abstract class LogFrames extends EngineStream<Frame> {
    */
   @Override
   public final void onNext(Frame frame) {
+    if (frame.getStreamType() == StreamType.RAW && !hasRawOutput) {
+      hasRawOutput = true;
+      if (frame.getPayload().length > 0 && frame.getPayload()[0] == ENGINE_ERROR) {
+        throw new IllegalStateException("the engine cannot read its log file");
+      }
+    }
     Stream stream = frame.getStreamType() == StreamType.STDERR ? Stream.STDERR : Stream.STDOUT;
     synchronized (unfinished) {
       LogPieces pieces =
