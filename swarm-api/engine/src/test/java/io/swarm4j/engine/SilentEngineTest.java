@@ -117,6 +117,31 @@ class SilentEngineTest {
   }
 
   @Test
+  void pastEventsOfWhichTheEngineDeliversOnlySomeAreAborted() throws Exception {
+    CompletableFuture<Sink> stream = new CompletableFuture<>();
+    start(
+        request ->
+            CompletableFuture.completedFuture(
+                request.path().endsWith("/events")
+                    ? new Response.Streamed(200, Map.of(), stream::complete)
+                    : refusal()));
+    try (Socket client = fixture.connect()) {
+      client
+          .getOutputStream()
+          .write("GET /v1.51/events?until=1 HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+      BufferedReader reader =
+          new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
+      Sink sink = stream.get(60, TimeUnit.SECONDS);
+      sink.write("{\"timeNano\":1}\n".getBytes(UTF_8));
+      assertThat(next(reader)).contains("timeNano");
+
+      sink.abort();
+
+      assertThat(reader.lines()).as("the chunk that ends a complete response").doesNotContain("0");
+    }
+  }
+
+  @Test
   void refusalsOfTheEngineAreNoEvents() {
     start(request -> CompletableFuture.completedFuture(refusal()));
     var answer = fixture.get("/events?until=1");

@@ -343,19 +343,15 @@ public final class LocalEngine implements AutoCloseable {
 
   /**
    * Streams the engine's events to a sink until the client disconnects or the engine ends the
-   * stream. If the engine rejects the request or the connection breaks, a warning is logged and the
-   * stage fails.
+   * stream. If the engine rejects the request or the connection breaks, the stage fails.
    */
   public CompletionStage<@Nullable Void> events(Call call, UnaryOperator<byte[]> edit, Sink sink) {
-    return client.stream(target(call), edit, sink)
-        .whenComplete(
-            (told, failure) -> {
-              if (failure != null) {
-                LOG.warn(
-                    "an event stream omits the events of this node's container engine: {}",
-                    failure.getMessage());
-              }
-            });
+    return client.stream(target(call), edit, sink);
+  }
+
+  /** Runs a step that does not block after a delay, unless this object is closed first. */
+  public void later(Duration delay, Runnable step) {
+    loop.schedule(delay, step);
   }
 
   /**

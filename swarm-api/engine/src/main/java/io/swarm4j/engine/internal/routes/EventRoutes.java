@@ -2,7 +2,6 @@ package io.swarm4j.engine.internal.routes;
 
 import static io.swarm4j.engine.internal.Permission.READ;
 
-import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.Access;
@@ -11,12 +10,12 @@ import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.internal.PerSwarm;
 import io.swarm4j.engine.internal.Routes;
-import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.internal.proxy.NetworkNames;
 import io.swarm4j.engine.json.EventJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -79,33 +78,31 @@ public final class EventRoutes {
             if (!ofEngineOnly) {
               hub.get().replay(wanted, since, sink);
             }
-            addEngine(call, sink, sink::end);
+            engineEvents(call, sink).ifPresentOrElse(EngineEvents::replay, sink::end);
           } else {
             if (!ofEngineOnly) {
               hub.get().listen(wanted, since, sink);
             }
             endAt(until, now, sink);
-            addEngine(call, sink, () -> {});
+            engineEvents(call, sink)
+                .ifPresent(events -> events.follow(since == null ? now : since));
           }
         });
   }
 
   /**
-   * Merges the events of the node's container engine into the stream. The swarm's events continue
-   * if the engine fails.
-   *
-   * @param ended runs when the engine's stream has ended, or immediately if the node has no engine
+   * Returns the forwarder of the events of the node's container engine, if the node has one. The
+   * swarm's events continue if the engine fails.
    */
-  private void addEngine(Call call, Sink sink, Runnable ended) {
-    LocalEngine engine = access.engine();
-    if (engine == null) {
-      ended.run();
-    } else {
-      Request asked = NetworkNames.of(access).forEngine(call.request());
-      engine
-          .events(call.with(asked), line -> NetworkNames.eventForClients(line, access), sink)
-          .whenComplete((told, silent) -> ended.run());
-    }
+  private Optional<EngineEvents> engineEvents(Call call, Sink sink) {
+    return Optional.ofNullable(access.engine())
+        .map(
+            engine ->
+                new EngineEvents(
+                    engine,
+                    call.with(NetworkNames.of(access).forEngine(call.request())),
+                    line -> NetworkNames.eventForClients(line, access),
+                    sink));
   }
 
   private void endAt(@Nullable Instant until, Instant now, Sink sink) {
