@@ -37,6 +37,17 @@ public sealed interface Convergence {
   }
 
   /**
+   * Returns {@link #isConverged}. Groovy calls this method for a condition, so a wait that has
+   * timed out fails a Spock test.
+   *
+   * @return whether the service matches its spec
+   * @since 0.11.0
+   */
+  default boolean asBoolean() {
+    return isConverged();
+  }
+
+  /**
    * Returns whether an update of the service is waiting for a user to call {@link Services#promote}
    * or {@link Services#abort}. If the result is true, this object is an instance of {@link Paused}.
    *

@@ -27,6 +27,17 @@ public record StackConvergence(Map<String, Convergence> services) {
     return services.values().stream().allMatch(Convergence::isConverged);
   }
 
+  /**
+   * Returns {@link #isConverged}. Groovy calls this method for a condition, so a wait that has
+   * timed out fails a Spock test.
+   *
+   * @return whether all services match their specs
+   * @since 0.11.0
+   */
+  public boolean asBoolean() {
+    return isConverged();
+  }
+
   /** {@return the names of the services that do not match their specs} */
   public List<String> behind() {
     return services.entrySet().stream()

@@ -29,6 +29,11 @@ final class FinalStatus {
       String detail = exit.outOfMemory() ? "out of memory" : exit.message();
       String err =
           "task: non-zero exit (" + exit.code() + ")" + (detail.isEmpty() ? "" : ": " + detail);
+      if (TaskEnds.KILLED_UNDER_POLICY.equals(exit.reason())) {
+        return TaskEnds.marked(
+            of(last, now, TaskState.FAILED, "started", err, new Reason.Exited(exit.code())),
+            TaskStatus.Mark.KILLED_UNDER_POLICY);
+      }
       TaskStatus failed = of(last, now, TaskState.FAILED, "started", err, exit.reason());
       return TaskEnds.KILLED.equals(exit.reason())
           ? TaskEnds.marked(failed, TaskStatus.Mark.KILLED_BY_FAULT)

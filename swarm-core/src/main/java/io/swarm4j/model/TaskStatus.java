@@ -51,7 +51,14 @@ public record TaskStatus(
     /** The task has ended, and an operator has started its container again. */
     STARTED_AGAIN,
     /** An injected fault has killed the task, whose compose file has no restart policy. */
-    KILLED_BY_FAULT
+    KILLED_BY_FAULT,
+    /**
+     * An injected fault has killed the task, and its restart policy decides whether it is replaced.
+     *
+     * @since 0.11.0
+     */
+    @SinceLevel(11)
+    KILLED_UNDER_POLICY
   }
 
   /**

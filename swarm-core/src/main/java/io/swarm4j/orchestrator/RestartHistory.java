@@ -4,6 +4,7 @@ import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -89,7 +90,11 @@ final class RestartHistory {
     }
     Duration life = Duration.between(old.meta().createdAt(), at);
     boolean stable = life.compareTo(policy.backoff().stableAfter()) >= 0;
-    quickFailures = stable || !endedByItself(old) ? 0 : quickFailures + 1;
+    if (stable || !endedByItself(old)) {
+      quickFailures = 0;
+    } else if (!TaskEnds.wasKilledByFault(old)) {
+      quickFailures++;
+    }
   }
 
   /**

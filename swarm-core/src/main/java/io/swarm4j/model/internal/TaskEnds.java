@@ -23,7 +23,26 @@ public final class TaskEnds {
    */
   public static final Reason KILLED = new Reason.Stopped(FormerTexts.KILLED_BY_FAULT);
 
+  /**
+   * The reason for the exit of a task with a restart policy that an injected fault has killed. The
+   * agent stores the exit code and {@link Mark#KILLED_UNDER_POLICY} instead.
+   */
+  public static final Reason KILLED_UNDER_POLICY =
+      new Reason.Stopped("killed by an injected fault, under a restart policy");
+
+  /** The feature level from which {@link #KILLED_UNDER_POLICY} may be used. */
+  public static final int KILLED_UNDER_POLICY_LEVEL = 11;
+
   private TaskEnds() {}
+
+  /**
+   * Returns whether an injected fault has killed the task, so that its end says nothing about its
+   * program.
+   */
+  public static boolean wasKilledByFault(Task task) {
+    Set<Mark> marks = task.status().marks();
+    return marks.contains(Mark.KILLED_BY_FAULT) || marks.contains(Mark.KILLED_UNDER_POLICY);
+  }
 
   /**
    * Returns whether the task was rejected, or failed for a reason other than the loss of its node.

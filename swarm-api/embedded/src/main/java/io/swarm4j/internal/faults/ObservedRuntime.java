@@ -55,7 +55,10 @@ final class ObservedRuntime extends ForwardingRuntime {
 
   @Override
   public Container create(TaskContext task) {
-    Container container = guard.apply(tasks.add(node, task, super.create(task)));
+    return keep(guard.apply(tasks.add(node, task, super.create(task))));
+  }
+
+  private Container keep(Container container) {
     containers.put(container.task(), container);
     Callbacks.whenComplete(
         container.exit(),
@@ -72,11 +75,11 @@ final class ObservedRuntime extends ForwardingRuntime {
   @Override
   public CompletionStage<List<Container>> recover() {
     if (!orphaned) {
-      return super.recover();
+      return super.recover().thenApply(adopted -> adopted.stream().map(this::keep).toList());
     }
     List<Container> left = List.copyOf(containers.values());
     orphaned = false;
-    containers.keySet().removeIf(id -> tasks.get(id) == null);
+    containers.values().removeIf(container -> container.exit().toCompletableFuture().isDone());
     return CompletableFuture.completedFuture(left);
   }
 

@@ -4,6 +4,7 @@ import io.swarm4j.agent.Container;
 import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
@@ -21,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -69,9 +69,15 @@ final class Outages {
             Container.class.getClassLoader(), types.toArray(Class<?>[]::new), gate);
   }
 
-  /** Sets whether the exits of the tasks are reported as {@link TaskEnds#KILLED}. */
-  synchronized void markKilled(List<TaskId> tasks, boolean killed) {
-    tasks.stream().map(gates::get).filter(Objects::nonNull).forEach(gate -> gate.killed = killed);
+  /**
+   * Sets the reason with which the exit of a killed task is reported, or null for the runtime's own
+   * reason.
+   */
+  synchronized void markKilled(TaskId task, @Nullable Reason reason) {
+    Gate gate = gates.get(task);
+    if (gate != null) {
+      gate.killedAs = reason;
+    }
   }
 
   private synchronized void forget(Gate gate) {
@@ -188,7 +194,7 @@ final class Outages {
     private volatile boolean wanted;
     private volatile boolean evicted;
 
-    private volatile boolean killed;
+    private volatile @Nullable Reason killedAs;
 
     Gate(LocalTask task) {
       this.task = task;
@@ -200,8 +206,9 @@ final class Outages {
       if (evicted) {
         return new Container.Exit(real.code(), false, "", TaskEnds.OUTAGE);
       }
-      return killed && real.code() != 0
-          ? new Container.Exit(real.code(), false, real.message(), TaskEnds.KILLED)
+      Reason reason = killedAs;
+      return reason != null && real.code() != 0
+          ? new Container.Exit(real.code(), false, real.message(), reason)
           : real;
     }
 

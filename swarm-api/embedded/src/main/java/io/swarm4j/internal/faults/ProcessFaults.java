@@ -13,6 +13,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,17 +85,18 @@ final class ProcessFaults {
 
   private void killTasks(String fault, List<LocalTask> victims) {
     View view = views.get();
-    List<TaskId> withoutPolicy =
-        victims.stream()
-            .map(victim -> view.task(victim.id()))
-            .filter(task -> task != null && ComposeProject.lacksRestartPolicy(view.specOf(task)))
-            .map(Task::id)
-            .toList();
-    outages.markKilled(withoutPolicy, true);
+    for (LocalTask victim : victims) {
+      Task task = view.task(victim.id());
+      if (task != null && ComposeProject.lacksRestartPolicy(view.specOf(task))) {
+        outages.markKilled(victim.id(), TaskEnds.KILLED);
+      } else if (view.cluster().featureLevel() >= TaskEnds.KILLED_UNDER_POLICY_LEVEL) {
+        outages.markKilled(victim.id(), TaskEnds.KILLED_UNDER_POLICY);
+      }
+    }
     try {
       signals.kill(fault, victims);
     } catch (RuntimeException refused) {
-      outages.markKilled(withoutPolicy, false);
+      victims.forEach(victim -> outages.markKilled(victim.id(), null));
       throw refused;
     }
     victims.forEach(victim -> tasks.markKilled(victim.id()));
