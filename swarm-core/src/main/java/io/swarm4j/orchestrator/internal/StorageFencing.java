@@ -1,10 +1,10 @@
 package io.swarm4j.orchestrator.internal;
 
 import io.swarm4j.model.Node;
-import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.AdvertisedAddress;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.orchestrator.Control;
@@ -107,7 +107,7 @@ public final class StorageFencing implements Reconciler {
     List<String> arguments =
         List.of(
             node == null ? "" : node.hostname(),
-            Objects.requireNonNullElse(recorded, node == null ? "" : advertisedAddress(node)),
+            Objects.requireNonNullElse(recorded, node == null ? "" : AdvertisedAddress.of(node)),
             id.toString(),
             Objects.requireNonNull(tx.service(task.serviceId())).qualifiedName(),
             task.id().toString());
@@ -185,29 +185,17 @@ public final class StorageFencing implements Reconciler {
     if (SingleWriters.services(tx).isEmpty()) {
       return;
     }
-    String former = advertisedAddress(before);
+    String former = AdvertisedAddress.of(before);
     for (Task task : tx.tasksOn(after.id())) {
       if (!StorageClaims.isSingleWriterOnNode(tx, task)) {
         continue;
       }
       if (inventory.contains(task.id())) {
         TaskGrants.setAddress(tx, task, null);
-      } else if (TaskGrants.address(tx, task) == null && !former.equals(advertisedAddress(after))) {
+      } else if (TaskGrants.address(tx, task) == null
+          && !former.equals(AdvertisedAddress.of(after))) {
         TaskGrants.setAddress(tx, task, former);
       }
     }
-  }
-
-  /**
-   * Returns the address that a node advertises, or an empty string if it is unknown. With the
-   * user-space data plane, the node's status has a loopback address that the plane has allocated.
-   */
-  private static String advertisedAddress(Node node) {
-    NodeDescription.Relay relay = node.description().relay();
-    if (relay == null) {
-      return node.status().address().startsWith("127.") ? "" : node.status().address();
-    }
-    String host = relay.address().replaceFirst(":[0-9]+$", "").replaceAll("[\\[\\]]", "");
-    return node.description().engineLabels().getOrDefault(FenceLabels.ADVERTISED, host);
   }
 }

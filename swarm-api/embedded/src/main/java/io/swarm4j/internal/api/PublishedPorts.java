@@ -4,12 +4,14 @@ import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.AdvertisedAddress;
 import io.swarm4j.network.endpoint.BindAddresses;
 import io.swarm4j.store.View;
 import java.net.URI;
@@ -130,7 +132,7 @@ record PublishedPorts(View view, Service service, Set<String> running) {
    * not among them, the first of them is returned.
    */
   private String host(Node node, PortSpec port) {
-    String own = node.status().address();
+    String own = outside(node, port);
     // The nodes of an embedded swarm have the interfaces of this machine.
     List<String> binds =
         running.isEmpty()
@@ -146,6 +148,33 @@ record PublishedPorts(View view, Service service, Set<String> running) {
     return addresses.isEmpty() || addresses.size() < binds.size() || addresses.contains(own)
         ? own
         : addresses.get(0);
+  }
+
+  /**
+   * Returns the advertised address of a node if a port is open there, and otherwise the address in
+   * its status. With the user-space data plane, that is a loopback address. A machine with several
+   * nodes opens ports on the advertised address of only one of them.
+   */
+  private String outside(Node node, PortSpec port) {
+    NodeDescription.Relay relay = node.description().relay();
+    String advertised = AdvertisedAddress.of(node);
+    if (relay == null
+        || relay.machine().isEmpty()
+        || advertised.matches("127\\..*|localhost|::1")) {
+      return node.status().address();
+    }
+    boolean ambiguous =
+        view.nodes().stream()
+            .filter(other -> !other.id().equals(node.id()) && isUp(other))
+            .filter(
+                other ->
+                    other.description().relay() != null
+                        && other.description().relay().machine().equals(relay.machine()))
+            .anyMatch(
+                other ->
+                    port.publishMode() == PortSpec.PublishMode.HOST
+                        || !AdvertisedAddress.of(other).equals(advertised));
+    return ambiguous ? node.status().address() : advertised;
   }
 
   private static boolean isOneAddress(String bind) {
