@@ -4,11 +4,13 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Notice;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.View;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -101,6 +103,17 @@ public interface NodeNetwork {
    * @return a stage that completes with the differences that existed before any repair
    */
   CompletionStage<List<Difference>> diagnose(boolean repair);
+
+  /**
+   * Returns the conditions on this node's host that the doctor reports, although they are no
+   * faults. By default, there are none.
+   *
+   * @return a stage that completes with the notices
+   * @since 0.11.0
+   */
+  default CompletionStage<List<Notice>> notices() {
+    return CompletableFuture.completedFuture(List.of());
+  }
 
   /**
    * {@return the published ports that should be open on this node but are not} The default

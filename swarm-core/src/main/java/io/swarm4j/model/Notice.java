@@ -35,7 +35,19 @@ public record Notice(Kind kind, String subject, String text, String remedy) {
     /** A node has a copy of a volume with data that the service no longer uses. */
     DATA_LEFT_BEHIND,
     /** A reader or a job runs on another node than the data of the service that writes. */
-    APART_FROM_DATA
+    APART_FROM_DATA,
+
+    /**
+     * A published port is bound to an IPv6 address, on which the kernel's data plane does not open
+     * it.
+     */
+    PORT_CLOSED_ON_IPV6,
+
+    /**
+     * A tenant has a network with IPv6, and the node's firewall restricts only the IPv4 traffic of
+     * tasks.
+     */
+    FIREWALL_ONLY_FOR_IPV4
   }
 
   /** Returns the notice as one line for users. */

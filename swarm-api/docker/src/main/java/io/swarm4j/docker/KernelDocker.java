@@ -20,6 +20,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Notice;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dataplane.Difference;
@@ -271,6 +272,11 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   @Override
   public CompletionStage<List<Difference>> diagnose(boolean repair) {
     return begun().diagnose(repair);
+  }
+
+  @Override
+  public CompletionStage<List<Notice>> notices() {
+    return begun().notices();
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
+import io.swarm4j.model.Notice;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.model.PortSpec.PublishMode;
@@ -18,9 +19,14 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.Macvlan;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
+import io.swarm4j.testing.Polling;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -112,7 +118,11 @@ class KernelIpv6AndLanTest {
                 PortSpec.ingress(8080, 80),
                 PortSpec.host(8081, 80),
                 new PortSpec("", Protocol.TCP, 80, 8082, PublishMode.INGRESS, List.of("127.0.0.1")),
+                new PortSpec("", Protocol.TCP, 80, 8083, PublishMode.INGRESS, List.of("::1")),
                 new PortSpec("", Protocol.UDP, 90, 53, PublishMode.INGRESS, List.of())));
+    assertThat(notices(Notice.Kind.PORT_CLOSED_ON_IPV6))
+        .isNotEmpty()
+        .allMatch(notice -> notice.text().contains("port 8083"));
     String echo =
         "$s = IO::Socket::INET->new(Proto => q(udp), LocalPort => 90); $s->send(q(pong)) while $s->recv($_, 9)";
     String server =
@@ -137,6 +147,63 @@ class KernelIpv6AndLanTest {
     }
     assertThat(client(PATIENT + "[" + NODES.get(1) + "]:8081")).isEqualTo("web-1");
     assertThat(in(task, "cat /sys/class/net/eth0/mtu")).isEqualTo("1430");
+  }
+
+  private static List<Notice> notices(Notice.Kind kind) {
+    return swarm.doctor().check().stream()
+        .flatMap(diagnosis -> diagnosis.notices().stream())
+        .filter(notice -> notice.kind() == kind)
+        .toList();
+  }
+
+  @Test
+  void theManualsRulesCloseThePrivateNetworkToATenantInBothFamilies() throws IOException {
+    List<String> steps =
+        Files.readAllLines(Path.of("../../docs/securing-tenants.md")).stream()
+            .map(String::strip)
+            .filter(line -> line.startsWith("nft add "))
+            .toList();
+
+    Swarm tenant = swarm.scopes().create("walled", ScopeQuota.NONE);
+    tenant.networks().create(NetworkSpec.overlay("dual").withIpv6(true));
+    Task task = run(tenant, "walled", List.of(), "dual");
+    String server = client("unshare --net sleep 300 > /dev/null 2>&1 & echo $!");
+    try {
+      client("ip link add link eth0 name machine netns " + server + " type macvlan mode bridge");
+      String machine = "nsenter -n -t " + server + " ";
+      client(
+          machine
+              + "sh -c 'sysctl -qw net.ipv6.conf.machine.disable_ipv6=0; ip addr add 192.168.7.9/24 dev machine; ip addr add fd5a:97::9/64 dev machine nodad; ip link set machine up'");
+      HOSTS.host(1).shell("ip addr add 192.168.7.2/24 dev eth0");
+      List<String> pings =
+          Stream.of("192.168.7.9", "fd5a:97::9")
+              .map(address -> "busybox ping -c 1 -w 3 " + address)
+              .toList();
+      pings.forEach(
+          ping ->
+              Polling.until(
+                  "an answer", () -> from(task, ping + " || true").contains(" 0% packet loss")));
+
+      steps.subList(0, steps.size() - 1).forEach(HOSTS.host(1)::shell);
+      assertThatThrownBy(() -> from(task, pings.get(0))).hasMessageContaining("100% packet loss");
+      assertThat(from(task, pings.get(1))).contains(" 0% packet loss");
+      assertThat(notices(Notice.Kind.FIREWALL_ONLY_FOR_IPV4))
+          .extracting(Notice::subject)
+          .contains("network walled/dual");
+
+      HOSTS.host(1).shell(steps.get(steps.size() - 1));
+      assertThatThrownBy(() -> from(task, pings.get(1))).hasMessageContaining("100% packet loss");
+      assertThat(notices(Notice.Kind.FIREWALL_ONLY_FOR_IPV4)).isEmpty();
+
+      HOSTS
+          .host(1)
+          .shell(
+              "nft delete table inet site; iptables -I DOCKER-USER -i s4jb+ ! -o s4jb+ -d 192.168.0.0/16 -m conntrack --ctstate NEW -j DROP");
+      assertThat(notices(Notice.Kind.FIREWALL_ONLY_FOR_IPV4)).isNotEmpty();
+    } finally {
+      client("kill " + server);
+      HOSTS.host(1).shell("nft delete table inet site; iptables -F DOCKER-USER");
+    }
   }
 
   @Test

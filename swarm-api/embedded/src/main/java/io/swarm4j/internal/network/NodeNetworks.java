@@ -13,6 +13,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -146,11 +147,15 @@ public final class NodeNetworks implements ManagerNetwork {
               CompletableFuture<Diagnosis> one =
                   network
                       .diagnose(repair)
-                      .handle(
-                          (found, failure) ->
-                              failure == null
-                                  ? diagnosis(name, network, intended, found, "")
-                                  : diagnosis(name, network, intended, List.of(), "" + failure))
+                      .thenCombine(
+                          network.notices(),
+                          (found, notices) ->
+                              new Diagnosis(
+                                  name, intended, network.appliedRevision(), found, "", notices))
+                      .exceptionally(
+                          failure ->
+                              diagnosis(
+                                  name, network, intended, List.of(), "" + Failures.cause(failure)))
                       .toCompletableFuture();
               loop.schedule(
                   DIAGNOSIS_LIMIT,

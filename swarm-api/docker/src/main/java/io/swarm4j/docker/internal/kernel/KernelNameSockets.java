@@ -29,6 +29,7 @@ final class KernelNameSockets implements AutoCloseable {
   private final Loop loop;
   private Map<InetSocketAddress, List<NetworkId>> wanted = Map.of();
   private boolean retrying;
+  private volatile boolean stopped;
 
   /** The addresses that could not be bound in the last attempt, each with its error message. */
   private volatile Map<InetSocketAddress, String> closed = Map.of();
@@ -58,6 +59,9 @@ final class KernelNameSockets implements AutoCloseable {
   }
 
   private void learn(List<DnsServer.Failure> failures) {
+    if (stopped) {
+      return;
+    }
     Map<InetSocketAddress, String> now = new LinkedHashMap<>();
     for (DnsServer.Failure failure : failures) {
       Throwable cause = Objects.requireNonNullElse(failure.cause().getCause(), failure.cause());
@@ -94,6 +98,7 @@ final class KernelNameSockets implements AutoCloseable {
   /** Stops the DNS server. */
   @Override
   public void close() {
+    stopped = true;
     server.close();
   }
 

@@ -10,6 +10,7 @@ import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Notice;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.network.dataplane.Difference;
@@ -60,12 +61,14 @@ import org.slf4j.LoggerFactory;
  * kernel is configured on a separate loop.
  */
 public final class KernelPlaneSession {
+
   private static final Logger LOG = LoggerFactory.getLogger(KernelPlaneSession.class);
   private static final Duration OBSTACLE_AFTER = Duration.ofSeconds(8);
   private static final Duration WEAR_CHECK = Duration.ofMinutes(1);
 
   private static final int VXLAN_OVERHEAD = 50;
 
+  private final NetworkNamespace namespace;
   private final DataPathSocket path;
   private final Runnable enter;
   private final Loop loop;
@@ -83,6 +86,7 @@ public final class KernelPlaneSession {
   private volatile @Nullable DataPathProbes probes;
   private volatile @Nullable AutoCloseable watch;
   private volatile Supplier<List<PortProblem>> problems = List::of;
+  private volatile @Nullable Supplier<View> views;
 
   public KernelPlaneSession(
       ContainerTools tools,
@@ -99,6 +103,7 @@ public final class KernelPlaneSession {
     hostSubnets = networking.host;
     lan = networking.lan;
     String name = "swarm-" + options.name();
+    this.namespace = namespace;
     loop = time.newLoop(name + "-network");
     plane =
         KernelPlane.builder(address, time.newLoop(name + "-kernel"))
@@ -192,6 +197,7 @@ public final class KernelPlaneSession {
 
   public void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {
     problems = () -> problems(id, states.get());
+    views = states;
     hostSubnets.follow(states);
     lan.follow(states);
     View start = states.get();
@@ -320,6 +326,26 @@ public final class KernelPlaneSession {
    * Diagnoses the kernel's configuration and then probes the data path. The probes come last,
    * because a repair may unblock the path.
    */
+  /** Returns the notices about IPv6. A firewall that cannot be read causes none. */
+  public CompletionStage<List<Notice>> notices() {
+    Supplier<View> states = views;
+    if (states == null) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    List<Notice> ofPorts = Ipv6Notices.ofPorts(states.get());
+    List<Notice> ofTenants = Ipv6Notices.ofTenantNetworks(states.get());
+    return ofTenants.isEmpty()
+        ? CompletableFuture.completedFuture(ofPorts)
+        : tools
+            .work()
+            .call(() -> OperatorRules.coverOnlyIpv4(namespace))
+            .handle(
+                (onlyIpv4, unreadable) ->
+                    Boolean.TRUE.equals(onlyIpv4)
+                        ? Stream.concat(ofPorts.stream(), ofTenants.stream()).toList()
+                        : ofPorts);
+  }
+
   private CompletionStage<List<Difference>> diagnose(KernelNode made, boolean repair) {
     CompletableFuture<List<Difference>> hindered = new CompletableFuture<>();
     loop.schedule(
