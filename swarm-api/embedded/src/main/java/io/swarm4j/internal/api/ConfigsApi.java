@@ -34,8 +34,8 @@ public final class ConfigsApi extends VersionedApi<Config, ConfigSpec> implement
   }
 
   @Override
-  Config lookup(State state, String key) {
-    return Lookup.config(state, key);
+  Config find(Lookup lookup, State state, String key) {
+    return lookup.config(state, key);
   }
 
   @Override

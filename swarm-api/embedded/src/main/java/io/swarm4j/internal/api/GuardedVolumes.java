@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  *
  * @param volumes the volumes of the node's runtime
  */
-record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volumes {
+record GuardedVolumes(Host host, String nodeKey, NodeId node, Volumes volumes) implements Volumes {
 
   @Override
   public CompletionStage<List<Volume>> list() {
@@ -42,6 +42,7 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
 
   private CompletionStage<Boolean> removeIfUnused(RequestContext context, String name) {
     context.requireAwaited();
+    var unused = Lookup.TO_CHANGE.node(host.known(), nodeKey); // Fails for a short prefix.
     View view = host.confined().known();
     List<Task> users =
         view.tasksOn(node).stream().filter(task -> isUser(task, name, view)).toList();

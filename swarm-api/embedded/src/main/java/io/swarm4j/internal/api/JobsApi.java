@@ -74,7 +74,7 @@ public record JobsApi(Host host) implements Jobs {
     if (!why.isEmpty()) {
       throw new NotFoundException("service " + job + " not found: " + why);
     }
-    return find(state, job);
+    return find(Lookup.TO_CHANGE, state, job);
   }
 
   public static JobRun start(
@@ -212,7 +212,7 @@ public record JobsApi(Host host) implements Jobs {
   public CompletionStage<JobRun> cancelAsync(String job, int iteration) {
     return host.submit(
         tx -> {
-          Service service = find(tx, job);
+          Service service = find(Lookup.TO_CHANGE, tx, job);
           JobRun run = run(service, iteration);
           RequestWrites.giveUp(tx, service, run);
           if (!run.isActive()) {
@@ -225,7 +225,11 @@ public record JobsApi(Host host) implements Jobs {
   }
 
   public static Service find(State state, String job) {
-    Service service = Lookup.service(state, job);
+    return find(Lookup.TO_READ, state, job);
+  }
+
+  private static Service find(Lookup lookup, State state, String job) {
+    Service service = lookup.service(state, job);
     Check.of("ServiceSpec")
         .that(
             service.spec().mode().isJob(),

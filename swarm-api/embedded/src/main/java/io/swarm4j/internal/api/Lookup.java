@@ -29,10 +29,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds objects as Docker does: by full id, then by name, then by unique id prefix. */
-final class Lookup {
-  private Lookup() {}
+enum Lookup {
+  TO_READ(1),
 
-  static Service service(State state, String key) {
+  /**
+   * The lookup for a call that changes an object or runs a command. A short name such as {@code db}
+   * can be the beginning of another object's random id, so it never counts as a prefix.
+   */
+  TO_CHANGE(4);
+
+  private final int shortestPrefix;
+
+  Lookup(int shortestPrefix) {
+    this.shortestPrefix = shortestPrefix;
+  }
+
+  Service service(State state, String key) {
     Service meant = byId(key, id -> state.service(ServiceId.parse(id)));
     if (meant == null || meant.isRemoved()) {
       meant = state.serviceNamed(key);
@@ -62,7 +74,7 @@ final class Lookup {
    * Finds a service like {@link #service}, but also accepts a name without its stack prefix if that
    * name is unique. Requests that write must not use this looser lookup.
    */
-  static Service serviceOfAnyStack(State state, String key) {
+  Service serviceOfAnyStack(State state, String key) {
     List<Service> named = ServiceNames.matching(state, key);
     return named.size() == 1 ? named.get(0) : service(state, key);
   }
@@ -73,7 +85,7 @@ final class Lookup {
    *
    * @throws NotFoundException if the service exists but the slot has no task
    */
-  static @Nullable Task taskInSlot(State state, String key) {
+  @Nullable Task taskInSlot(State state, String key) {
     int dot = key.indexOf('.');
     if (dot < 0 || state.serviceNamed(key) != null) {
       return null;
@@ -91,11 +103,11 @@ final class Lookup {
     return task;
   }
 
-  static Node node(State state, String key) {
+  Node node(State state, String key) {
     return find("node", key, state.nodes(), Node::hostname);
   }
 
-  static Network network(State state, String key) {
+  Network network(State state, String key) {
     Network meant = byId(key, id -> state.network(NetworkId.parse(id)));
     if (meant == null) {
       meant = state.networkNamed(key);
@@ -106,7 +118,7 @@ final class Lookup {
     return find("network", key, state.networks(), Network::name);
   }
 
-  static Task task(State state, String key) {
+  Task task(State state, String key) {
     Task meant = taskWithId(state, key);
     if (meant == null) {
       meant = taskNamed(state, key);
@@ -165,21 +177,21 @@ final class Lookup {
     return byId(id, whole -> state.task(TaskId.parse(whole)));
   }
 
-  static Secret secret(State state, String key) {
+  Secret secret(State state, String key) {
     Secret exact = VersionedNames.secret(state, key);
     return exact != null
         ? exact
         : find("secret", key, state.secrets(), secret -> secret.id().toString());
   }
 
-  static Config config(State state, String key) {
+  Config config(State state, String key) {
     Config exact = VersionedNames.config(state, key);
     return exact != null
         ? exact
         : find("config", key, state.configs(), config -> config.id().toString());
   }
 
-  static Volume volume(List<Volume> all, String key) {
+  Volume volume(List<Volume> all, String key) {
     Volume named = VolumeCatalog.named(all, Objects.requireNonNull(key, "name or id"));
     return named != null ? named : find("volume", key, all, each -> each.id().toString());
   }
@@ -193,14 +205,14 @@ final class Lookup {
     }
   }
 
-  private static <T extends StoreObject> T find(
+  private <T extends StoreObject> T find(
       String kind, String key, List<T> candidates, Function<T, String> name) {
     Objects.requireNonNull(key, "name or id");
     List<Predicate<T>> rules =
         List.of(
             each -> key.length() == Id.TEXT_LENGTH && each.id().toString().equals(key),
             each -> name.apply(each).equalsIgnoreCase(key),
-            each -> !key.isEmpty() && each.id().toString().startsWith(key));
+            each -> key.length() >= shortestPrefix && each.id().toString().startsWith(key));
     for (Predicate<T> rule : rules) {
       List<T> matches = candidates.stream().filter(rule).toList();
       if (matches.size() == 1) {

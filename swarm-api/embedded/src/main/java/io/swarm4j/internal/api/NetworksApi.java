@@ -98,7 +98,7 @@ public record NetworksApi(Host host) implements Networks {
   public CompletionStage<@Nullable Void> removeAsync(String network) {
     ControllerGuard.refuseWrite();
 
-    NetworkId id = get(network).id();
+    NetworkId id = find(Lookup.TO_CHANGE, network).id();
     return host.call(
         context ->
             host.watches()
@@ -120,7 +120,7 @@ public record NetworksApi(Host host) implements Networks {
       throw new PermissionDeniedException(
           builtIn.name() + " is a pre-defined network: it cannot be removed or changed");
     }
-    return Lookup.network(state, network);
+    return Lookup.TO_CHANGE.network(state, network);
   }
 
   /**
@@ -212,8 +212,12 @@ public record NetworksApi(Host host) implements Networks {
 
   @Override
   public Network get(String network) {
+    return find(Lookup.TO_READ, network);
+  }
+
+  private Network find(Lookup lookup, String network) {
     Network builtIn = builtIn(host.view(), network);
-    return builtIn == null ? Lookup.network(host.view(), network) : builtIn;
+    return builtIn == null ? lookup.network(host.view(), network) : builtIn;
   }
 
   @Override

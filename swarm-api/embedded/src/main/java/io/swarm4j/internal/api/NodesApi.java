@@ -102,11 +102,11 @@ public record NodesApi(Host host) implements Nodes {
         .run(
             new OptimisticUpdates.Update<NodeSpec, Node>(
                 "node " + node,
-                state -> Lookup.node(state, node).spec(),
+                state -> Lookup.TO_CHANGE.node(state, node).spec(),
                 change,
                 spec ->
                     CompletableFuture.completedFuture(
-                        tx -> specify(tx, Lookup.node(tx, node), spec))));
+                        tx -> specify(tx, Lookup.TO_CHANGE.node(tx, node), spec))));
   }
 
   private Node specify(Transaction tx, Node present, NodeSpec spec) {
@@ -139,7 +139,7 @@ public record NodesApi(Host host) implements Nodes {
   public CompletionStage<Node> updateAsync(String node, long version, NodeSpec spec) {
     return host.submit(
         tx -> {
-          Node present = Lookup.node(tx, node);
+          Node present = Lookup.TO_CHANGE.node(tx, node);
           if (present.meta().version() != version) {
             throw ConflictException.outOfSequence(
                 "node", present.hostname(), version, present.meta().version());
@@ -151,7 +151,7 @@ public record NodesApi(Host host) implements Nodes {
   @Override
   public Optional<DrainProgress> drainProgress(String node) {
     View view = host.view();
-    return progress(view, Lookup.node(view, node));
+    return progress(view, Lookup.TO_READ.node(view, node));
   }
 
   private Optional<DrainProgress> progress(View view, Node node) {
@@ -208,17 +208,17 @@ public record NodesApi(Host host) implements Nodes {
   @Override
   public MovePlan plan(String node, UnaryOperator<NodeSpec> change) {
     View view = host.view();
-    Node present = Lookup.node(view, node);
+    Node present = Lookup.TO_READ.node(view, node);
     try (DryRun dryRun = new DryRun(view, host.options())) {
       return dryRun.plan(
-          present, tx -> specify(tx, Lookup.node(tx, node), change.apply(present.spec())));
+          present, tx -> specify(tx, Lookup.TO_READ.node(tx, node), change.apply(present.spec())));
     }
   }
 
   @Override
   public Volumes volumes(String node) {
-    NodeId id = Lookup.node(host.known(), node).id();
-    return new GuardedVolumes(host, id, ownVolumes(id));
+    NodeId id = Lookup.TO_READ.node(host.known(), node).id();
+    return new GuardedVolumes(host, node, id, ownVolumes(id));
   }
 
   @Override
@@ -236,7 +236,7 @@ public record NodesApi(Host host) implements Nodes {
     return host.submit(
             context,
             tx -> {
-              Node present = Lookup.node(tx, node);
+              Node present = Lookup.TO_CHANGE.node(tx, node);
               if (present.role() == Node.NodeRole.MANAGER) {
                 throw new ConflictException(
                     "node "
@@ -269,13 +269,13 @@ public record NodesApi(Host host) implements Nodes {
 
   @Override
   public Node get(String node) {
-    return Lookup.node(host.view(), node);
+    return Lookup.TO_READ.node(host.view(), node);
   }
 
   @Override
   public NodeAccount explain(String node) {
     View view = host.view();
-    return explain(Lookup.node(view, node), view);
+    return explain(Lookup.TO_READ.node(view, node), view);
   }
 
   @Override

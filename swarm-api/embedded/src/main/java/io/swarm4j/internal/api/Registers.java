@@ -149,7 +149,7 @@ public final class Registers implements RegisterClient {
               result(view.record(records.id(high(name)))),
               result(view.record(records.id(low(name)))));
       case SERVICE -> result(view.serviceNamed(name));
-      case NODE -> result(call, Lookup.node(view, node));
+      case NODE -> result(call, Lookup.TO_READ.node(view, node));
       case STACK ->
           pair(result(view.serviceNamed(high(name))), result(view.serviceNamed(low(name))));
       case SCOPE -> result(view.scopeNamed(name));
@@ -269,7 +269,7 @@ public final class Registers implements RegisterClient {
     // compare-and-set expects.
     return host.state()
         .caughtUp()
-        .thenApply(done -> labelled(call, Lookup.node(host.known(), node).spec()))
+        .thenApply(done -> labelled(call, Lookup.TO_READ.node(host.known(), node).spec()))
         .thenCompose(spec -> swarm.nodes().updateAsync(node, call.seen().version(), spec));
   }
 

@@ -34,8 +34,8 @@ public final class SecretsApi extends VersionedApi<Secret, SecretSpec> implement
   }
 
   @Override
-  Secret lookup(State state, String key) {
-    return Lookup.secret(state, key);
+  Secret find(Lookup lookup, State state, String key) {
+    return lookup.secret(state, key);
   }
 
   @Override

@@ -209,7 +209,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
         .run(
             new OptimisticUpdates.Update<ServiceSpec, Service>(
                 "service " + service,
-                state -> Lookup.service(state, service).spec(),
+                state -> Lookup.TO_CHANGE.service(state, service).spec(),
                 change,
                 spec ->
                     ImagePins.resolve(registry, List.of(spec))
@@ -217,7 +217,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   }
 
   private Service replaced(Transaction tx, String service, ServiceSpec spec, ImagePins pins) {
-    Service present = Lookup.service(tx, service);
+    Service present = Lookup.TO_CHANGE.service(tx, service);
     return changed(tx, present, pinned(spec, present, pins));
   }
 
@@ -243,7 +243,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
                     host.submit(
                         context,
                         tx -> {
-                          Service present = Lookup.service(tx, service);
+                          Service present = Lookup.TO_CHANGE.service(tx, service);
                           requireVersion(present, version);
                           Service after = changed(tx, present, pinned(spec, present, pins));
                           return verbatim && after == present && !present.repeated()
@@ -292,7 +292,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public CompletionStage<Service> rollbackAsync(String service) {
-    return host.submit(tx -> rollback(tx, service, Lookup.service(tx, service)));
+    return host.submit(tx -> rollback(tx, service, Lookup.TO_CHANGE.service(tx, service)));
   }
 
   @Override
@@ -304,7 +304,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   public CompletionStage<Service> rollbackAsync(String service, long version) {
     return host.submit(
         tx -> {
-          Service present = Lookup.service(tx, service);
+          Service present = Lookup.TO_CHANGE.service(tx, service);
           requireVersion(present, version);
           return rollback(tx, service, present);
         });
@@ -331,7 +331,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   public CompletionStage<Service> rollbackToAsync(String service, long specVersion) {
     return host.submit(
         tx -> {
-          Service present = Lookup.service(tx, service);
+          Service present = Lookup.TO_CHANGE.service(tx, service);
           return specVersion == present.specVersion()
               ? present
               : rollback(tx, present, specVersion);
@@ -351,7 +351,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public CompletionStage<Service> promoteAsync(String service) {
-    return host.submit(tx -> ServiceWrites.promote(tx, Lookup.service(tx, service)));
+    return host.submit(tx -> ServiceWrites.promote(tx, Lookup.TO_CHANGE.service(tx, service)));
   }
 
   @Override
@@ -361,7 +361,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public CompletionStage<Service> abortAsync(String service) {
-    return host.submit(tx -> ServiceWrites.abort(tx, Lookup.service(tx, service)));
+    return host.submit(tx -> ServiceWrites.abort(tx, Lookup.TO_CHANGE.service(tx, service)));
   }
 
   @Override
@@ -374,7 +374,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
     return host.submit(
         tx -> {
           if (!RequestWrites.removeUndeclared(tx, Objects.requireNonNull(service, "name or id"))) {
-            RequestWrites.removeWithRequests(tx, Lookup.service(tx, service));
+            RequestWrites.removeWithRequests(tx, Lookup.TO_CHANGE.service(tx, service));
           }
           return null;
         });
@@ -408,7 +408,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
 
   @Override
   public Service get(String service) {
-    return Lookup.service(host.view(), service);
+    return Lookup.TO_READ.service(host.view(), service);
   }
 
   @Override
@@ -427,11 +427,12 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   @Override
   public URI uri(String service, int port) {
     View view = host.view();
-    Task task = Lookup.taskInSlot(view, service);
+    Task task = Lookup.TO_READ.taskInSlot(view, service);
     PublishedPorts ports =
         new PublishedPorts(
             Confinement.whole(view),
-            Lookup.serviceOfAnyStack(view, task == null ? service : task.serviceId().toString()),
+            Lookup.TO_READ.serviceOfAnyStack(
+                view, task == null ? service : task.serviceId().toString()),
             host.nodes().nodeAddresses().keySet());
     URI uri = task == null ? ports.uri(port) : ports.uri(task, port, host.network());
     return host.options().time() instanceof VirtualTime ? unresolvable(uri) : uri;
@@ -456,7 +457,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   @Override
   public ServiceAccount explain(String service) {
     View view = host.view();
-    return explain(Lookup.service(view, service), view);
+    return explain(Lookup.TO_READ.service(view, service), view);
   }
 
   @Override
@@ -539,9 +540,10 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   public Socket connect(String service, int port) throws IOException {
     UpdateCall.refuseBlocking();
     View view = host.view();
-    Task task = Lookup.taskInSlot(view, service);
+    Task task = Lookup.TO_READ.taskInSlot(view, service);
     Service meant =
-        Lookup.serviceOfAnyStack(view, task == null ? service : task.serviceId().toString());
+        Lookup.TO_READ.serviceOfAnyStack(
+            view, task == null ? service : task.serviceId().toString());
     return host.taskAccess().connections().connect(view, meant, task, port);
   }
 }

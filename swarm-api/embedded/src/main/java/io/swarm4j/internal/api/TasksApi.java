@@ -30,7 +30,7 @@ public record TasksApi(Host host) implements Tasks {
 
   @Override
   public Task get(String task) {
-    return Lookup.task(host.view(), task);
+    return Lookup.TO_READ.task(host.view(), task);
   }
 
   @Override
@@ -41,7 +41,7 @@ public record TasksApi(Host host) implements Tasks {
   @Override
   public Explanation explain(String task) {
     View view = host.view();
-    return explain(Lookup.task(view, task), view);
+    return explain(Lookup.TO_READ.task(view, task), view);
   }
 
   @Override
@@ -55,14 +55,14 @@ public record TasksApi(Host host) implements Tasks {
   @Override
   public CompletionStage<@Nullable Void> stop(String task, Duration grace) {
     View view = host.view();
-    Task found = Lookup.task(view, task);
+    Task found = Lookup.TO_CHANGE.task(view, task);
     return host.forUsers(host.taskAccess().console().stop(found, view.nameOf(found), grace));
   }
 
   @Override
   public CompletionStage<@Nullable Void> signal(String task, String name) {
     View view = host.view();
-    Task found = Lookup.task(view, task);
+    Task found = Lookup.TO_CHANGE.task(view, task);
     return host.forUsers(host.taskAccess().console().signal(found, view.nameOf(found), name));
   }
 
@@ -88,7 +88,7 @@ public record TasksApi(Host host) implements Tasks {
   @Override
   public Interaction exec(String task, ExecSpec spec, ExecStreams streams) {
     View view = host.view();
-    Task found = Lookup.task(view, task);
+    Task found = Lookup.TO_CHANGE.task(view, task);
     ExecSpec admitted =
         host.chain().hasHooks() ? host.join(host.chain().command(view, found, spec)) : spec;
     return host.taskAccess().console().exec(view, found, admitted, streams);
@@ -110,7 +110,7 @@ public record TasksApi(Host host) implements Tasks {
   @Override
   public Interaction attach(String task, String actor, boolean stdin, ExecStreams streams) {
     View view = host.view();
-    return host.taskAccess().console().attach(view, Lookup.task(view, task), actor, stdin, streams);
+    return host.taskAccess().console().attach(view, Lookup.TO_CHANGE.task(view, task), actor, stdin, streams);
   }
 
   @Override

@@ -44,12 +44,14 @@ public record UsageApi(Host host) {
   CompletionStage<UsageReport> ofService(String service) {
     return ask(
         view ->
-            new UsageRequest.Sum(host.scope(), Lookup.service(view, service).id(), null, false));
+            new UsageRequest.Sum(
+                host.scope(), Lookup.TO_READ.service(view, service).id(), null, false));
   }
 
   CompletionStage<UsageReport> ofTask(String task) {
     return ask(
-        view -> new UsageRequest.Sum(host.scope(), null, Lookup.task(view, task).id(), false));
+        view ->
+            new UsageRequest.Sum(host.scope(), null, Lookup.TO_READ.task(view, task).id(), false));
   }
 
   /**

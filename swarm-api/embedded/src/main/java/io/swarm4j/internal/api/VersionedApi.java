@@ -48,7 +48,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
 
   abstract @Nullable T latest(State state, String name);
 
-  abstract T lookup(State state, String key);
+  abstract T find(Lookup lookup, State state, String key);
 
   abstract List<T> all(State state);
 
@@ -188,7 +188,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
     return submitAndShow(
         labels,
         tx -> {
-          T present = lookup(tx, key);
+          T present = find(Lookup.TO_CHANGE, tx, key);
           if (present.meta().version() != version) {
             throw ConflictException.outOfSequence(
                 kind, present.which().name(), version, present.meta().version());
@@ -199,7 +199,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
 
   public List<String> users(String key) {
     State state = host.view();
-    PayloadVersion which = lookup(state, key).which();
+    PayloadVersion which = find(Lookup.TO_READ, state, key).which();
     return names(users(state, reference -> Rotations.uses(state, reference, which)));
   }
 
@@ -215,7 +215,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
     return host.submit(
             context,
             tx -> {
-              T present = lookup(tx, key);
+              T present = find(Lookup.TO_CHANGE, tx, key);
               List<Service> users =
                   users(
                       tx,
@@ -250,7 +250,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public T get(String key) {
-    return shown(lookup(host.view(), key));
+    return shown(find(Lookup.TO_READ, host.view(), key));
   }
 
   public List<T> list() {

@@ -36,13 +36,13 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
 
   @Override
   public Volume get(String volume) {
-    return Lookup.volume(VolumeCatalog.all(engine.view()), volume);
+    return Lookup.TO_READ.volume(VolumeCatalog.all(engine.view()), volume);
   }
 
   @Override
   public Account explain(String volume) {
     View view = engine.view();
-    return VolumeExplainer.account(view, Lookup.volume(VolumeCatalog.all(view), volume));
+    return VolumeExplainer.account(view, Lookup.TO_READ.volume(VolumeCatalog.all(view), volume));
   }
 
   @Override
@@ -73,7 +73,7 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
           // cannot be removed, instead of saying that it does not exist.
           List<Volume> all =
               VolumeCatalog.isStored(tx) ? tx.volumes() : VolumeCatalog.all(engine.known());
-          Volume found = Lookup.volume(all, volume);
+          Volume found = Lookup.TO_CHANGE.volume(all, volume);
           VolumeCatalog.release(tx, found);
           if (withData) {
             PendingDeletions.add(Confinement.whole(tx), found.home(), found.scope(), found.name());
@@ -140,7 +140,7 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
         tx.volumes().stream().filter(each -> VolumeCatalog.hasName(each, volume)).toList();
     return VolumeAcceptance.of(
         Confinement.whole(tx),
-        named.isEmpty() ? List.of(Lookup.volume(tx.volumes(), volume)) : named,
-        Lookup.node(tx, node));
+        named.isEmpty() ? List.of(Lookup.TO_CHANGE.volume(tx.volumes(), volume)) : named,
+        Lookup.TO_CHANGE.node(tx, node));
   }
 }

@@ -98,7 +98,8 @@ public final class NodeRoutes {
     body.end();
     return swarm
         .nodes()
-        .updateAsync(call.variable("id"), version, spec)
+        .updateAsync(
+            ShortIds.expand(call.variable("id"), access.swarm().nodes()::get), version, spec)
         .thenApply(node -> Answers.done());
   }
 
@@ -106,7 +107,9 @@ public final class NodeRoutes {
     return access
         .swarm()
         .nodes()
-        .removeAsync(call.variable("id"), call.query().flag("force"))
+        .removeAsync(
+            ShortIds.expand(call.variable("id"), access.swarm().nodes()::get),
+            call.query().flag("force"))
         .thenApply(removed -> Answers.done());
   }
 }

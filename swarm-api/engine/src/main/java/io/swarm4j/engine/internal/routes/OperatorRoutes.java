@@ -8,6 +8,7 @@ import static io.swarm4j.engine.internal.Permission.READ;
 import io.swarm4j.Diagnosis;
 import io.swarm4j.PortProblem;
 import io.swarm4j.Swarm;
+import io.swarm4j.SwarmVolumes;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
@@ -129,12 +130,12 @@ public final class OperatorRoutes {
           400,
           "specify the volume and the node that has its copy, in the parameters volume and node");
     }
-    return access
-        .swarm()
-        .scopes()
-        .open(call.query().get("scope", ""))
-        .volumes()
-        .acceptAsync(volume, node)
+    SwarmVolumes volumes = access.swarm().scopes().open(call.query().get("scope", "")).volumes();
+    boolean named = volumes.list().stream().anyMatch(each -> each.name().equals(volume));
+    return volumes
+        .acceptAsync(
+            named ? volume : ShortIds.expand(volume, volumes::get),
+            ShortIds.expand(node, access.swarm().nodes()::get))
         .thenApply(
             done ->
                 text(
@@ -162,7 +163,7 @@ public final class OperatorRoutes {
     return access
         .swarm()
         .services()
-        .promoteAsync(call.variable("name"))
+        .promoteAsync(ShortIds.expand(call.variable("name"), access.swarm().services()::get))
         .thenApply(
             service -> {
               Hold hold = service.hold();
@@ -180,7 +181,7 @@ public final class OperatorRoutes {
     return access
         .swarm()
         .services()
-        .abortAsync(call.variable("name"))
+        .abortAsync(ShortIds.expand(call.variable("name"), access.swarm().services()::get))
         .thenApply(service -> text("the release of " + service.name() + " has been aborted"));
   }
 

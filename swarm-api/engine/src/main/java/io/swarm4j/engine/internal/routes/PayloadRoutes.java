@@ -158,7 +158,7 @@ public final class PayloadRoutes {
     return access
         .swarm()
         .secrets()
-        .removeAsync(call.variable("id"))
+        .removeAsync(ShortIds.expand(call.variable("id"), access.swarm().secrets()::get))
         .thenApply(removed -> Answers.noContent());
   }
 
@@ -166,7 +166,7 @@ public final class PayloadRoutes {
     return access
         .swarm()
         .configs()
-        .removeAsync(call.variable("id"))
+        .removeAsync(ShortIds.expand(call.variable("id"), access.swarm().configs()::get))
         .thenApply(removed -> Answers.noContent());
   }
 }
