@@ -147,7 +147,9 @@ public interface Tasks {
    * @param task the id, name or unique id prefix of the task
    * @param spec the command with its environment, user and terminal settings
    * @param streams the standard input, output and error of the command
-   * @return a handle to the running command, which kills the command when it is closed
+   * @return a handle to the running command, which kills the command and its children when it is
+   *     closed. If the input or the output throws an exception, the command is killed too, and the
+   *     exit stage fails
    * @throws io.swarm4j.model.NotFoundException if there is no such task
    * @throws io.swarm4j.model.PermissionDeniedException if the access policy or an admission hook
    *     does not allow the command
@@ -173,12 +175,13 @@ public interface Tasks {
    *
    * @param task the id, name or unique id prefix of the task
    * @param command the executable and its arguments
-   * @param timeout how long to wait before the command is killed
+   * @param timeout how long to wait before the command and its children are killed
    * @return the exit code and the output; a nonzero exit code does not cause an exception
    * @throws io.swarm4j.model.NotFoundException if there is no such task
    * @throws io.swarm4j.model.ConflictException if the task is not running or its runtime rejects
    *     the command
-   * @throws io.swarm4j.model.UnavailableException if the node is unreachable or the timeout expires
+   * @throws io.swarm4j.model.UnavailableException if the node is unreachable or the timeout
+   *     expires. The message says if the command may still be running
    * @throws io.swarm4j.model.PermissionDeniedException if the access policy or an admission hook
    *     does not allow the command
    */

@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.EngineContainer;
 import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeId;
@@ -108,7 +109,7 @@ final class AgentShutdown {
     return CompletableFuture.allOf(
         runs.stream()
             .filter(run -> !run.isDetached())
-            .map(run -> end.apply(run).acceptEither(giveUp(run, limit), over -> {}))
+            .map(run -> endOrGiveUp(run, end.apply(run).toCompletableFuture(), limit))
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture[]::new));
   }
@@ -406,11 +407,12 @@ final class AgentShutdown {
   }
 
   /**
-   * Returns a stage that tells the agent's shutdown to stop waiting for a task that cannot be
-   * killed. The stage completes once the runtime has reported that it cannot kill the task, and the
-   * task's grace period has passed.
+   * Returns a stage that completes when a task has ended, or when the shutdown stops waiting for
+   * it. That is so once its engine is out of reach, or once the runtime has reported that it cannot
+   * kill the task and the task's grace period has passed.
    */
-  private CompletionStage<Void> giveUp(TaskRun run, Duration limit) {
+  private CompletionStage<Void> endOrGiveUp(
+      TaskRun run, CompletableFuture<Void> ended, Duration limit) {
     MonotonicTime end = MonotonicTime.now(loop).plus(run.graceWithin(limit));
     CompletableFuture<Void> abandoned = new CompletableFuture<>();
     Runnable giveUp =
@@ -419,7 +421,11 @@ final class AgentShutdown {
           abandoned.complete(null);
         };
     run.lingered().thenRun(() -> loop.schedule(MonotonicTime.now(loop).until(end), giveUp));
-    return abandoned;
+    if (!ended.isDone() && run.container() instanceof EngineContainer container) {
+      Callbacks.thenRun(
+          container.whenOutOfReach(), () -> loop.execute(ended.isDone() ? () -> {} : giveUp));
+    }
+    return ended.acceptEither(abandoned, over -> {});
   }
 
   void leave(boolean gracefully) {

@@ -21,8 +21,10 @@ public interface Interaction extends AutoCloseable {
   void resize(TerminalSize size);
 
   /**
-   * Kills the command, or detaches from the task and leaves it running. The {@link #exit} stage
-   * still completes afterwards. This method is idempotent and does not block.
+   * Kills the command with its children, or detaches from the task and leaves it running. Closing a
+   * command that has ended stops nothing. The {@link #exit} stage still completes afterwards. A
+   * runtime lets it fail if the command may still be running. This method is idempotent and does
+   * not block.
    */
   @Override
   void close();

@@ -7,6 +7,8 @@ import io.swarm4j.agent.protocol.FromTask.Piece;
 import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Failures;
+import java.io.FilterInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
@@ -25,6 +27,7 @@ final class InteractiveStream implements TaskStreams.OpenStream {
   private final @Nullable InputPipe input;
   private final Function<ExecStreams, Interaction> begin;
   private @Nullable Interaction interaction;
+  private volatile boolean inputComplete;
 
   InteractiveStream(
       Loop loop,
@@ -44,7 +47,7 @@ final class InteractiveStream implements TaskStreams.OpenStream {
 
   @Override
   public void start(Container container) {
-    InputStream stdin = input == null ? InputStream.nullInputStream() : input;
+    InputStream stdin = input == null ? InputStream.nullInputStream() : new Reader(input);
     ExecStreams streams =
         new ExecStreams(
             stdin, new Writer(LogSink.Stream.STDOUT), new Writer(LogSink.Stream.STDERR));
@@ -81,18 +84,53 @@ final class InteractiveStream implements TaskStreams.OpenStream {
     } else if (part instanceof ToTask.Input more && input != null) {
       input.feed(more.bytes());
     } else if (part instanceof ToTask.InputEnd && input != null) {
+      inputComplete = true;
       input.end();
+    } else if (part instanceof ToTask.Interrupt) {
+      stop();
     }
   }
 
   @Override
   public void cancel() {
     outlet.close();
+    stop();
+  }
+
+  private void stop() {
+    inputComplete = false; // Closing the pipe discards the input that has not been read.
+    if (interaction != null) {
+      interaction.close();
+    }
     if (input != null) {
       input.close();
     }
-    if (interaction != null) {
-      interaction.close();
+  }
+
+  /**
+   * Reads the input, and fails if it was cut off, so that a command never takes a part for the
+   * whole.
+   */
+  private final class Reader extends FilterInputStream {
+    Reader(InputPipe pipe) {
+      super(pipe);
+    }
+
+    @Override
+    public int read() throws IOException {
+      return checked(in.read());
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      return checked(in.read(into, offset, length));
+    }
+
+    private int checked(int result) throws IOException {
+      if (result < 0 && !inputComplete) {
+        throw new IOException("the input was cut off before its end");
+      }
+      return result;
     }
   }
 

@@ -1,17 +1,22 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.EngineContainer;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,22 +83,48 @@ public final class OpenContainers<C extends Container> {
    * @param limit the maximum time to wait
    */
   public void removeAll(Loop loop, Duration limit) {
-    CompletableFuture<?>[] removals =
-        all().stream()
-            .map(container -> container.remove().toCompletableFuture())
-            .toArray(CompletableFuture[]::new);
-    if (!loop.isCurrent()) {
-      await(CompletableFuture.allOf(removals), limit);
+    Map<Container, CompletableFuture<Void>> removals = new LinkedHashMap<>();
+    all().forEach(container -> removals.put(container, container.remove().toCompletableFuture()));
+    if (loop.isCurrent()) {
+      return;
+    }
+    List<CompletableFuture<?>> waits = new ArrayList<>();
+    removals.forEach(
+        (container, removal) ->
+            waits.add(
+                container instanceof EngineContainer remote
+                    ? CompletableFuture.anyOf(
+                        removal, remote.whenOutOfReach().toCompletableFuture())
+                    : removal));
+    Throwable cause =
+        await(CompletableFuture.allOf(waits.toArray(CompletableFuture[]::new)), limit);
+    removals.values().removeIf(removal -> removal.isDone() && !removal.isCompletedExceptionally());
+    if (!removals.isEmpty()) {
+      LOG.warn(
+          "some containers could not be removed before {} closed, and may remain: {}",
+          runtime,
+          removals.keySet().stream()
+              .map(
+                  container ->
+                      container instanceof EngineContainer remote
+                          ? remote.nameOnEngine()
+                          : "task " + container.task())
+              .collect(Collectors.joining(", ")),
+          cause);
     }
   }
 
-  private void await(CompletableFuture<Void> all, Duration limit) {
+  /** Waits for the removals, and returns the failure of one, if there is any. */
+  private static @Nullable Throwable await(CompletableFuture<Void> all, Duration limit) {
     try {
       all.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException incomplete) {
-      LOG.warn("some containers could not be removed before {} closed", runtime, incomplete);
+    } catch (ExecutionException failed) {
+      return failed.getCause();
+    } catch (TimeoutException late) {
+      // The caller names the containers that remain.
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
+    return null;
   }
 }

@@ -1,9 +1,9 @@
 package io.swarm4j.stream;
 
 import io.swarm4j.agent.ExecStreams;
-import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.TerminalSize;
+import io.swarm4j.agent.internal.InterruptibleCommand;
 import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.FromTask.Cause;
 import io.swarm4j.agent.protocol.FromTask.Outcome;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The manager's side of an exec or attach session. It copies data between the caller's local
  * streams and the stream to the task's node, with flow control in both directions.
  */
-final class RemoteInteraction implements Interaction, Consumer<FromTask> {
+final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask> {
   /**
    * The flow-control window, which limits how many bytes of output may be buffered at the manager.
    */
@@ -42,6 +42,7 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
 
   private final ExecStreams local;
   private final boolean hasInput;
+  private final boolean command;
   private final CompletableFuture<Integer> exit = new CompletableFuture<>();
   private final CompletableFuture<Integer> recorded;
   private final ConcurrentLinkedQueue<FromTask> arrived = new ConcurrentLinkedQueue<>();
@@ -55,17 +56,21 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
   /**
    * Creates an exec or attach session that has not started yet.
    *
+   * @param command whether the session runs a command, which must not take a failed input for a
+   *     complete one
    * @param record receives the session's exit code or failure. It is called before the stage that
    *     {@link #exit} returns completes
    */
   RemoteInteraction(
       ExecStreams local,
       boolean hasInput,
+      boolean command,
       Executor threads,
       BiConsumer<@Nullable Integer, @Nullable Throwable> record) {
     this.recorded = exit.whenComplete(record);
     this.local = local;
     this.hasInput = hasInput;
+    this.command = command;
     this.output = new SerialWork(threads, this::write);
     this.input = new SerialWork(threads, this::pump);
   }
@@ -104,6 +109,9 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
       inputRoom.addAndGet(more.bytes());
       wake(input);
     } else {
+      if (part instanceof FromTask.End) {
+        inputEnded = true;
+      }
       arrived.add(part);
       wake(output);
     }
@@ -134,8 +142,10 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
       }
       local.stdout().flush();
       local.stderr().flush();
-    } catch (IOException nobodyListens) {
-      fail(new UnavailableException("the output cannot be written: " + nobodyListens.getMessage()));
+    } catch (IOException | RuntimeException nobodyListens) {
+      fail(
+          new UnavailableException(
+              "the output cannot be written: " + nobodyListens.getMessage(), nobodyListens));
     }
     if (written >= CREDIT / 2) {
       send(new ToTask.Credit(written));
@@ -144,7 +154,6 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
   }
 
   private void end(Outcome outcome) {
-    inputEnded = true;
     if (outcome instanceof Outcome.Exited exited) {
       exit.complete(exited.code());
     } else if (outcome instanceof Outcome.Failed failed) {
@@ -174,11 +183,29 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
           inputRoom.addAndGet(-count);
           send(new ToTask.Input(Arrays.copyOf(chunk, count)));
         }
-      } catch (IOException gone) {
-        inputEnded = true;
-        send(new ToTask.InputEnd());
+      } catch (IOException | RuntimeException broken) {
+        inputFailed(broken);
       }
     }
+  }
+
+  private void inputFailed(Exception cause) {
+    if (!command) {
+      inputEnded = true;
+      send(new ToTask.InputEnd());
+    } else if (!inputEnded) {
+      fail(
+          new UnavailableException(
+              "the command is being stopped, because its input cannot be read: "
+                  + cause.getMessage(),
+              cause));
+    }
+  }
+
+  @Override
+  public void interrupt() {
+    inputEnded = true;
+    send(new ToTask.Interrupt());
   }
 
   private void fail(SwarmException why) {

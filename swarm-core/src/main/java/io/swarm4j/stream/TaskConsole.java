@@ -140,7 +140,9 @@ public final class TaskConsole {
 
   private Interaction begin(
       NodeId node, TaskRequest request, boolean stdin, ExecStreams local, Record record) {
-    RemoteInteraction interaction = new RemoteInteraction(local, stdin, threads, record::ended);
+    RemoteInteraction interaction =
+        new RemoteInteraction(
+            local, stdin, request instanceof TaskRequest.Exec, threads, record::ended);
     interaction.begin(receiver -> streams.open(node, request, RemoteInteraction.CREDIT, receiver));
     return interaction;
   }

@@ -467,6 +467,7 @@ public final class DockerRuntime implements Runtime {
       last.run();
       return;
     }
+    server.common().giveUpWhenSilent();
     boolean keeps = keepsEnded.getAsBoolean();
     Closeables.runAll(
         () -> managed.removeAll(keeps),

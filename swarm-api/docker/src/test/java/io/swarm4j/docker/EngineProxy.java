@@ -41,11 +41,17 @@ public final class EngineProxy implements AutoCloseable {
 
     record CutBefore() implements Fate {}
 
-    /** Waits for the engine's whole response, and forwards only the given number of bytes. */
+    /**
+     * Waits for the engine's whole response, and forwards only the given number of bytes. A
+     * negative number counts from the end.
+     */
     record Answer(int bytes) implements Fate {}
 
     /** Streams the response, and closes the connection after the given number of bytes. */
     record CutAfter(int bytes) implements Fate {}
+
+    /** Closes the connection after the given number of bytes that follow the request's headers. */
+    record CutInputAfter(int bytes) implements Fate {}
 
     /** Responds with status 200 and an empty body, without forwarding the request. */
     record Empty() implements Fate {}
@@ -144,6 +150,11 @@ public final class EngineProxy implements AutoCloseable {
       hold.gate.await();
     }
     write(back, head);
+    if (fate instanceof Fate.CutInputAfter cut) {
+      daemon(() -> pump(back, client, Long.MAX_VALUE));
+      pump(client, back, cut.bytes);
+      return;
+    }
     daemon(() -> pump(client, back, Long.MAX_VALUE));
     if (fate instanceof Fate.Answer part) {
       ByteArrayOutputStream answer = new ByteArrayOutputStream();
@@ -152,7 +163,10 @@ public final class EngineProxy implements AutoCloseable {
         answer.write(buffer.array(), 0, buffer.position());
       }
       byte[] all = answer.toByteArray();
-      write(client, java.util.Arrays.copyOf(all, Math.min(all.length, part.bytes)));
+      write(
+          client,
+          java.util.Arrays.copyOf(
+              all, part.bytes < 0 ? all.length + part.bytes : Math.min(all.length, part.bytes)));
     } else if (fate instanceof Fate.CutAfter cut) {
       pump(back, client, cut.bytes);
     } else {
@@ -218,11 +232,16 @@ public final class EngineProxy implements AutoCloseable {
     }
   }
 
-  @Override
-  public void close() throws IOException {
-    server.close();
+  /** Closes the connections that are open now. */
+  public void cutAll() throws IOException {
     for (SocketChannel each : open) {
       each.close();
     }
+  }
+
+  @Override
+  public void close() throws IOException {
+    server.close();
+    cutAll();
   }
 }

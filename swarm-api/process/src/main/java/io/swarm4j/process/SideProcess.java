@@ -120,33 +120,35 @@ final class SideProcess {
   private CompletableFuture<Void> copy(InputStream from, OutputStream to) {
     return work.call(
         () -> {
-          byte[] chunk = new byte[8192];
-          for (int n = from.read(chunk); n >= 0; n = from.read(chunk)) {
-            to.write(chunk, 0, n);
-            to.flush();
-          }
+          transfer(from, to);
           return null;
         });
   }
 
   private static void feed(InputStream from, OutputStream to) {
-    try (to) {
-      copyInput(from, to);
+    try {
+      transfer(from, to);
+      to.close();
     } catch (IOException ended) {
-      // The process no longer reads its input, which is not an error.
+      // The process no longer reads its input, or is being killed because its input was cut off. It
+      // then gets no end of input.
     }
   }
 
   /** Copies input to a process until the input ends or the process stops reading it. */
   static void copyInput(InputStream from, OutputStream to) {
     try {
-      byte[] chunk = new byte[8192];
-      for (int n = from.read(chunk); n >= 0; n = from.read(chunk)) {
-        to.write(chunk, 0, n);
-        to.flush();
-      }
+      transfer(from, to);
     } catch (IOException ended) {
       // Treat a closed stream like the end of the input.
+    }
+  }
+
+  private static void transfer(InputStream from, OutputStream to) throws IOException {
+    byte[] chunk = new byte[8192];
+    for (int n = from.read(chunk); n >= 0; n = from.read(chunk)) {
+      to.write(chunk, 0, n);
+      to.flush();
     }
   }
 }

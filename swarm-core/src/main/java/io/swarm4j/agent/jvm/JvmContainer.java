@@ -34,6 +34,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.ThreadStarts;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -46,6 +47,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -64,6 +66,9 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 final class JvmContainer extends SteppedContainer implements TaskLease.Holder, OwnEnd {
+  /** How long a command may take to end after its interrupt. */
+  private static final Duration COMMAND_END_LIMIT = Duration.ofSeconds(2);
+
   /**
    * How long to wait for the code to listen on its declared ports before the task is reported as
    * running anyway. The wait exists because a client that sees a running task may connect to it
@@ -490,21 +495,32 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder, O
     OutputStream err = spec.tty() ? streams.stdout() : streams.stderr();
     ExecStreams own = new ExecStreams(streams.stdin(), streams.stdout(), err);
     CompletableFuture<Integer> code = new CompletableFuture<>();
+    AtomicBoolean killed = new AtomicBoolean();
     Thread thread =
         task.spawn(
             () -> {
+              int result;
               try {
-                code.complete(shell(new CommandTask(task, spec), own).run(spec.command()));
+                result = shell(new CommandTask(task, spec), own).run(spec.command());
               } catch (ExitSignal asked) {
-                code.complete(0);
+                result = 0;
               } catch (Throwable failure) {
-                code.complete(1);
+                result = 1;
               }
+              code.complete(killed.get() ? KILLED : result);
             });
     Runnable end =
         () -> {
-          if (code.complete(KILLED)) {
+          if (!code.isDone() && killed.compareAndSet(false, true)) {
             thread.interrupt();
+            Timer late =
+                loop()
+                    .schedule(
+                        COMMAND_END_LIMIT,
+                        () ->
+                            code.completeExceptionally(
+                                refusal("the command's thread ignores its interrupt")));
+            Callbacks.whenComplete(code, (result, failure) -> late.cancel());
           }
         };
     return Interaction.of(code.minimalCompletionStage(), end);

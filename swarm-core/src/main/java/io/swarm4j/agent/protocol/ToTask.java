@@ -1,6 +1,7 @@
 package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.TerminalSize;
+import io.swarm4j.model.SinceLevel;
 
 /**
  * A message from a manager to a node within a task stream. Every stream begins with {@link Open}.
@@ -41,4 +42,13 @@ public sealed interface ToTask {
    * killed, but an attached task keeps running.
    */
   record Cancel() implements ToTask {}
+
+  /**
+   * Stops a command, and keeps its stream open. The stream then ends with an exit code if the
+   * command has stopped, and with a failure if it may still be running.
+   */
+  @SinceLevel(Interrupt.LEVEL)
+  record Interrupt() implements ToTask {
+    public static final int LEVEL = 11;
+  }
 }

@@ -6,11 +6,16 @@ import io.swarm4j.Tasks;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
+import io.swarm4j.agent.internal.InterruptibleCommand;
+import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.TaskExplainer;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.UsageReport;
+import io.swarm4j.model.internal.Durations;
 import io.swarm4j.scheduler.Explanation;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
@@ -22,11 +27,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Tasks} by reading the committed state and opening streams to running tasks. */
 public record TasksApi(Host host) implements Tasks {
+  /** How long a timeout waits for the node to confirm that the command has stopped. */
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
   @Override
   public Task get(String task) {
@@ -101,16 +109,56 @@ public record TasksApi(Host host) implements Tasks {
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
     ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, errors);
     try (Interaction run = exec(task, ExecSpec.builder().command(command).build(), streams)) {
-      int code = host.waiting().join(run.exit(), timeout);
+      int code = await(run, timeout);
       return new ExecResult(
           code, output.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
+    }
+  }
+
+  private int await(Interaction run, Duration timeout) {
+    try {
+      return host.waiting().join(run.exit(), timeout);
+    } catch (UnavailableException failure) {
+      if (Thread.currentThread().isInterrupted()
+          || run.exit().toCompletableFuture().isCompletedExceptionally()) {
+        throw failure;
+      }
+      throw new UnavailableException(
+          "the command did not end within "
+              + Durations.rounded(timeout)
+              + stop(run)
+                  .map(why -> ", and may still be running: " + why)
+                  .orElse(", and has been stopped"),
+          failure);
+    }
+  }
+
+  /** Stops a command, and returns why it may still be running. */
+  private Optional<String> stop(Interaction run) {
+    if (!(run instanceof InterruptibleCommand command)
+        || host.known().cluster().featureLevel() < ToTask.Interrupt.LEVEL) {
+      return Optional.of(
+          "its node has been asked to stop it, but confirms that only from feature level "
+              + ToTask.Interrupt.LEVEL);
+    }
+    command.interrupt();
+    try {
+      host.waiting().join(run.exit(), STOP_LIMIT);
+      return Optional.empty();
+    } catch (SwarmException failure) {
+      return Optional.of(
+          run.exit().toCompletableFuture().isDone()
+              ? String.valueOf(failure.getMessage())
+              : "its node has not confirmed the stop");
     }
   }
 
   @Override
   public Interaction attach(String task, String actor, boolean stdin, ExecStreams streams) {
     View view = host.view();
-    return host.taskAccess().console().attach(view, Lookup.TO_CHANGE.task(view, task), actor, stdin, streams);
+    return host.taskAccess()
+        .console()
+        .attach(view, Lookup.TO_CHANGE.task(view, task), actor, stdin, streams);
   }
 
   @Override

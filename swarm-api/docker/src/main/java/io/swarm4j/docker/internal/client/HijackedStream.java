@@ -137,8 +137,8 @@ public final class HijackedStream implements AutoCloseable {
   }
 
   /**
-   * Copies the input to the engine and then signals the end of the input. Copying stops silently if
-   * the connection is closed first.
+   * Copies the input to the engine and then signals the end of the input. If the input fails or the
+   * connection is closed first, copying stops without that signal.
    */
   public void send(InputStream input) {
     try {
@@ -185,8 +185,14 @@ public final class HijackedStream implements AutoCloseable {
     }
     DataInputStream frames = new DataInputStream(in);
     byte[] header = new byte[HEADER_BYTES];
-    while (frames.readNBytes(header, 0, HEADER_BYTES) == HEADER_BYTES) {
-      byte[] bytes = frames.readNBytes(length(header));
+    for (int count = frames.readNBytes(header, 0, HEADER_BYTES);
+        count > 0;
+        count = frames.readNBytes(header, 0, HEADER_BYTES)) {
+      byte[] bytes = frames.readNBytes(count == HEADER_BYTES ? length(header) : 0);
+      if (count < HEADER_BYTES || bytes.length < length(header)) {
+        throw new EOFException(
+            "the connection to the container engine has ended in the middle of the output");
+      }
       OutputStream target = header[0] == STDERR ? streams.stderr() : streams.stdout();
       target.write(bytes);
       target.flush();

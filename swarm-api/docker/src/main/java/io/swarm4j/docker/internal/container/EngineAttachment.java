@@ -7,8 +7,12 @@ import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.TerminalSize;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.HijackedStream;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +22,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class EngineAttachment implements Interaction {
   private static final Logger LOG = LoggerFactory.getLogger(EngineAttachment.class);
+
+  /** How long after the end of its output the exit of a task may become known. */
+  private static final long EXIT_LIMIT_SECONDS = 10;
 
   private final EngineConnection engine;
   private final BlockingWork work;
@@ -56,9 +63,23 @@ public final class EngineAttachment implements Interaction {
                 }
                 hijacked.receive(terminal, streams);
               }
+              if (!endsSoon(end)) {
+                throw new IOException(
+                    "the connection to the container engine has ended before the task");
+              }
               return null;
             });
-    this.exit = output.thenCombine(end, (done, ended) -> ended.code());
+    this.exit = output.thenCompose(done -> end).thenApply(Exit::code);
+  }
+
+  private static boolean endsSoon(CompletionStage<Exit> end)
+      throws InterruptedException, ExecutionException {
+    try {
+      end.toCompletableFuture().get(EXIT_LIMIT_SECONDS, TimeUnit.SECONDS);
+      return true;
+    } catch (TimeoutException runs) {
+      return false;
+    }
   }
 
   private String path(boolean input) {

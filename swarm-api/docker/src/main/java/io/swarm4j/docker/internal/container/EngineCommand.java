@@ -11,15 +11,17 @@ import io.swarm4j.agent.TerminalSize;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.HijackedStream;
-import io.swarm4j.docker.internal.client.Transports;
 import io.swarm4j.model.Reason;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.Times;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Objects;
+import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,10 @@ import org.slf4j.LoggerFactory;
 /**
  * A command that runs inside a container in addition to its main process, as with {@code docker
  * exec}.
+ *
+ * <p>The engine gives a command a normal end of input when its connection closes. Closing therefore
+ * kills the command first, and keeps the connection of a command with input open for as long as
+ * that command survives.
  */
 final class EngineCommand implements Interaction {
   private static final Logger LOG = LoggerFactory.getLogger(EngineCommand.class);
@@ -41,8 +47,18 @@ final class EngineCommand implements Interaction {
   private final String container;
   private final ExecSpec spec;
   private final ExecStreams streams;
-  private final CompletableFuture<Integer> exit;
+  private final String marker =
+      "SWARM4J_EXEC=" + HexFormat.of().toHexDigits(Chance.secure().nextLong());
+  private final CompletableFuture<Integer> exit = new CompletableFuture<>();
+  private final CompletableFuture<Integer> session;
+
+  /**
+   * The engine's id of the command, from the moment at which the command may start. It is written
+   * under this object's lock.
+   */
   private volatile @Nullable String id;
+
+  private volatile boolean closing;
 
   private EngineCommand(
       EngineConnection engine,
@@ -55,7 +71,20 @@ final class EngineCommand implements Interaction {
     this.container = container;
     this.spec = spec;
     this.streams = streams;
-    this.exit = work.callUntilDone(this::run);
+    this.session = work.callUntilDone(this::run);
+    Callbacks.whenComplete(session, this::ended);
+  }
+
+  private synchronized void ended(@Nullable Integer code, @Nullable Throwable failure) {
+    if (closing) {
+      return;
+    }
+    closing = true;
+    if (failure == null) {
+      exit.complete(code);
+    } else {
+      exit.completeExceptionally(failure);
+    }
   }
 
   /** Starts a command in a container without blocking. */
@@ -91,7 +120,34 @@ final class EngineCommand implements Interaction {
 
   @Override
   public void close() {
-    exit.complete(KILLED);
+    String running;
+    synchronized (this) {
+      if (closing) {
+        return;
+      }
+      closing = true;
+      running = id;
+    }
+    Callbacks.whenComplete(
+        work.call(() -> running == null ? Optional.<String>empty() : kill(running)),
+        (obstacle, failure) ->
+            killed(failure == null ? obstacle : Optional.of(Failures.message(failure))));
+  }
+
+  private void killed(Optional<String> obstacle) {
+    if (obstacle.isEmpty() || !spec.stdin()) {
+      session.complete(KILLED);
+    }
+    obstacle.ifPresentOrElse(
+        why -> exit.completeExceptionally(new IOException(why)), () -> exit.complete(KILLED));
+  }
+
+  private Optional<String> kill(String running) throws InterruptedException {
+    Optional<String> obstacle =
+        new CommandKiller(engine, container, running, marker, spec.user()).kill();
+    obstacle.ifPresent(
+        why -> LOG.warn("a command in container {} may still be running: {}", container, why));
+    return obstacle;
   }
 
   /**
@@ -100,7 +156,12 @@ final class EngineCommand implements Interaction {
    */
   private int run() throws IOException, InterruptedException {
     String created = create();
-    id = created;
+    synchronized (this) {
+      if (closing) {
+        return KILLED;
+      }
+      id = created;
+    }
     StartErrors out = new StartErrors(streams.stdout(), streams.stderr());
     try (HijackedStream hijacked =
         HijackedStream.open(
@@ -115,18 +176,21 @@ final class EngineCommand implements Interaction {
         work.execute(() -> hijacked.send(streams.stdin()));
       }
       hijacked.receive(spec.tty(), new ExecStreams(streams.stdin(), out, streams.stderr()));
+      out.flush();
+      int code = exitCode(created);
+      return code == CANNOT_RUN && out.isNotFound() ? NOT_FOUND : code;
     } catch (IOException failure) {
-      endAbandoned(created);
+      out.flush();
       if (Thread.interrupted()) {
         throw new InterruptedException(
             "the thread was interrupted while it waited for the command to exit");
       }
+      if (!closing && kill(created).isPresent()) {
+        throw new IOException(
+            failure.getMessage() + ", and the command may still be running", failure);
+      }
       throw failure;
-    } finally {
-      out.flush();
     }
-    int code = exitCode(created);
-    return code == CANNOT_RUN && out.isNotFound() ? NOT_FOUND : code;
   }
 
   private String create() {
@@ -136,8 +200,10 @@ final class EngineCommand implements Interaction {
             .execCreateCmd(container)
             .withCmd(spec.command().toArray(String[]::new))
             .withEnv(
-                spec.env().entrySet().stream()
-                    .map(each -> each.getKey() + "=" + each.getValue())
+                Stream.concat(
+                        spec.env().entrySet().stream()
+                            .map(each -> each.getKey() + "=" + each.getValue()),
+                        Stream.of(marker))
                     .toList())
             .withTty(spec.tty())
             .withAttachStdin(spec.stdin())
@@ -157,15 +223,6 @@ final class EngineCommand implements Interaction {
     }
   }
 
-  private boolean isOfContainer(ProcessHandle process) {
-    try {
-      return Files.readString(Path.of("/proc", Long.toString(process.pid()), "cgroup"))
-          .contains(container);
-    } catch (IOException endedOrNotLinux) {
-      return false;
-    }
-  }
-
   /**
    * Polls the engine until it reports the command's exit code, because the output may end before
    * the engine has recorded the exit. Returns 126 if there is still no exit code after about five
@@ -178,43 +235,16 @@ final class EngineCommand implements Interaction {
     for (int look = 0; look < SETTLE_POLLS; look++) {
       InspectExecResponse state = engine.calls().inspectExecCmd(ended).exec();
       runs = Boolean.TRUE.equals(state.isRunning());
-      if (!runs && state.getExitCodeLong() != null) {
+      if (CommandKiller.hasEnded(state)) {
         return state.getExitCodeLong().intValue();
+      } else if (runs && !spec.tty() && !engine.isPodman()) {
+        break; // Docker records the exit before it ends the output of such a command.
       }
       Times.sleep(SETTLE_MILLIS);
     }
     if (runs) {
-      throw new IOException(
-          "the connection to the container engine has ended while the command is still running");
+      throw new IOException("the connection to the container engine has ended before the command");
     }
     return CANNOT_RUN;
-  }
-
-  /**
-   * Kills the process of an exec command after the connection to that command was closed or has
-   * failed. The Engine API has no call for this, so the process is killed by its process id. That
-   * works only if the engine runs on this machine.
-   *
-   * <p>Even a local socket may be forwarded to an engine on another machine. The process id could
-   * then belong to an unrelated local process. The process is therefore killed only if its cgroup
-   * shows that it belongs to the container.
-   */
-  private void endAbandoned(String running) {
-    if (!Transports.isLocal(engine.address())) {
-      return;
-    }
-    // Clear the interrupt flag so that one more engine call can be made. It is restored below.
-    boolean interrupted = Thread.interrupted();
-    try {
-      Long pid = engine.calls().inspectExecCmd(running).exec().getPidLong();
-      ProcessHandle.of(Objects.requireNonNullElse(pid, 0L))
-          .filter(process -> process.pid() > 1 && isOfContainer(process))
-          .ifPresent(ProcessHandle::destroyForcibly);
-    } catch (RuntimeException unreachable) {
-      LOG.debug("a cancelled command could not be killed and may still be running", unreachable);
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -11,6 +11,7 @@ import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.ProcessTable;
 import io.swarm4j.agent.SteppedContainer;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.EngineContainer;
 import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.model.HealthCheck;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link SteppedContainer} orders the lifecycle steps on the runtime's loop. The steps run on
  * several threads, so shared fields must be volatile or atomic.
  */
-public abstract class EngineTask extends SteppedContainer {
+public abstract class EngineTask extends SteppedContainer implements EngineContainer {
   /** The exit code of a container that was killed. */
   protected static final int KILLED = 137;
 
@@ -182,14 +183,22 @@ public abstract class EngineTask extends SteppedContainer {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, output);
     ExecSpec spec = ExecSpec.builder().command(words).build();
-    EngineCommand command =
-        EngineCommand.start(tools.engine(), tools.work(), containerId(), spec, streams);
-    try (command) {
+    try (Interaction command = tools.exec(containerId(), spec, streams)) {
       int code = command.exit().toCompletableFuture().get();
       int length = Math.min(output.size(), MAX_OUTPUT);
       return new ProbeResult(
           code == 0, code, new String(output.toByteArray(), 0, length, StandardCharsets.UTF_8));
     }
+  }
+
+  @Override
+  public final CompletionStage<?> whenOutOfReach() {
+    return tools.whenSilent();
+  }
+
+  @Override
+  public String nameOnEngine() {
+    return name.endsWith("." + task()) ? ContainerNames.shown(name) : name + "." + task();
   }
 
   /** Lets the log readers begin. The log can be followed only after the container has started. */
@@ -215,7 +224,7 @@ public abstract class EngineTask extends SteppedContainer {
   @Override
   public Interaction exec(ExecSpec command, ExecStreams streams) {
     return isRunning()
-        ? EngineCommand.start(tools.engine(), tools.work(), containerId(), command, streams)
+        ? tools.exec(containerId(), command, streams)
         : Interaction.failed(notRunning());
   }
 

@@ -298,6 +298,7 @@ public final class PodRuntimes implements ContainerRuntimes {
     Parts own = parts;
     if (own != null) {
       own.pods().prepareToClose();
+      own.tools().giveUpWhenSilent();
     }
   }
 

@@ -1,0 +1,193 @@
+package io.swarm4j.docker.internal.container;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.api.command.InspectExecResponse;
+import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.client.Transports;
+import io.swarm4j.time.internal.Times;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Kills a command in a container together with its children, for which the Engine API has no call.
+ *
+ * <p>The command's processes are those that have its marker in their environment, and those whose
+ * parent or session leader is such a process. The task's own processes are none of these. A shell
+ * in the container kills them, as the command's user. If that fails, this JVM kills them itself,
+ * which needs root on the engine's machine. The methods block.
+ *
+ * @param exec the engine's id of the command
+ * @param marker a variable with its value, which only this command has
+ */
+record CommandKiller(
+    EngineConnection engine, String container, String exec, String marker, @Nullable String user) {
+  private static final long POLL_MILLIS = 20;
+  private static final int POLLS = 250;
+
+  /**
+   * Uses only the shell's built-in commands. It suspends all processes before it kills any, so that
+   * none can fork or see the end of a pipe.
+   */
+  private static final String SCRIPT =
+      """
+      marker=$1 found=' ' more=yes status=0
+      while [ -n "$more" ]; do
+        more=
+        for folder in /proc/[0-9]*; do
+          pid=${folder#/proc/} own=
+          case "$found" in *" $pid "*) continue ;; esac
+          read -r line < "$folder/stat" || continue
+          set -- ${line##*) }
+          case "$found" in *" $2 "* | *" $4 "*) own=yes ;; esac
+          while read -r line || [ -n "$line" ]; do
+            case "$line" in *"$marker"*) own=yes ;; esac
+            line=
+          done < "$folder/environ"
+          [ -n "$own" ] || continue
+          kill -STOP "$pid" && more=yes || [ ! -e "$folder" ] || status=1
+          found="$found$pid "
+        done
+      done 2> /dev/null
+      [ "$found" != ' ' ] || exit 1
+      kill -KILL $found 2> /dev/null
+      exit $status
+      """;
+
+  /** Kills the command unless it has ended, and returns why it may still be running. */
+  Optional<String> kill() throws InterruptedException {
+    try {
+      InspectExecResponse state = await(exec, each -> hasEnded(each) || pid(each) > 0);
+      if (hasEnded(state)) {
+        return Optional.empty();
+      }
+      String obstacle = killInContainer();
+      boolean killed = obstacle.isEmpty() || killFromHost(pid(state));
+      if (!killed) {
+        return hasEnded(inspect(exec)) ? Optional.empty() : Optional.of(obstacle);
+      }
+      return hasEnded(await(exec, CommandKiller::hasEnded))
+          ? Optional.empty()
+          : Optional.of("the command has not ended after its kill signal");
+    } catch (RuntimeException unreachable) {
+      return Optional.of(EngineFailures.text(unreachable));
+    }
+  }
+
+  /** Runs the script, and returns why it has failed, or an empty string. */
+  private String killInContainer() throws InterruptedException {
+    ObjectNode request =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("User", Objects.requireNonNullElse(user, ""))
+            .put("WorkingDir", "/");
+    request.putArray("Cmd").add("sh").add("-c").add(SCRIPT).add("sh").add(marker);
+    EngineConnection.Answer created = engine.post("/containers/" + container + "/exec", request);
+    if (created.status() >= 300) {
+      return "the engine starts no shell to kill it: " + created.json().path("message").asText();
+    }
+    String shell = created.json().path("Id").asText();
+    EngineConnection.Answer started =
+        engine.post(
+            "/exec/" + shell + "/start", JsonNodeFactory.instance.objectNode().put("Detach", true));
+    Long code =
+        started.status() >= 300 ? null : await(shell, CommandKiller::hasEnded).getExitCodeLong();
+    if (code == null || code > 1) {
+      return "the container cannot run a shell to kill it";
+    }
+    return code == 0 ? "" : "it has a process that its user may not kill";
+  }
+
+  /**
+   * Kills the processes by their ids on this machine, and returns whether that has worked. A local
+   * socket may lead to another machine, so each process must be in the container's cgroup.
+   */
+  private boolean killFromHost(long pid) {
+    Set<Long> found = new HashSet<>(Set.of(pid));
+    if (!Transports.isLocal(engine.address()) || !read(pid, "cgroup").contains(container)) {
+      return false;
+    }
+    Set<Long> killed = new HashSet<>();
+    while (true) {
+      List<ProcessHandle> all =
+          ProcessHandle.allProcesses()
+              .filter(each -> read(each.pid(), "cgroup").contains(container))
+              .toList();
+      int known;
+      do {
+        known = found.size();
+        all.stream()
+            .map(ProcessHandle::pid)
+            .filter(each -> belongs(each, found))
+            .toList()
+            .forEach(found::add);
+      } while (found.size() > known);
+      // The last process of a pipeline is the youngest, and must not see the end of its input.
+      List<ProcessHandle> victims =
+          all.stream()
+              .filter(each -> found.contains(each.pid()) && killed.add(each.pid()))
+              .sorted(Comparator.reverseOrder())
+              .toList();
+      if (victims.isEmpty()) {
+        return true;
+      }
+      if (victims.stream().filter(each -> !each.destroyForcibly() && each.isAlive()).count() > 0) {
+        return false;
+      }
+    }
+  }
+
+  private boolean belongs(long pid, Set<Long> found) {
+    String stat = read(pid, "stat");
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 1).strip().split(" ", -1);
+    return (fields.length > 3
+            && (found.contains(Long.valueOf(fields[1])) || found.contains(Long.valueOf(fields[3]))))
+        || read(pid, "environ").contains(marker);
+  }
+
+  private static String read(long pid, String file) {
+    try {
+      return Files.readString(
+          Path.of("/proc", Long.toString(pid), file), StandardCharsets.ISO_8859_1);
+    } catch (IOException endedOrNotLinux) {
+      return "";
+    }
+  }
+
+  private InspectExecResponse inspect(String id) {
+    return engine.calls().inspectExecCmd(id).exec();
+  }
+
+  /**
+   * Polls the state of a command for about five seconds, and returns the first state that is
+   * wanted, or else the last.
+   */
+  private InspectExecResponse await(String id, Predicate<InspectExecResponse> wanted)
+      throws InterruptedException {
+    InspectExecResponse state = inspect(id);
+    for (int poll = 0; poll < POLLS && !wanted.test(state); poll++) {
+      Times.sleep(POLL_MILLIS);
+      state = inspect(id);
+    }
+    return state;
+  }
+
+  private static long pid(InspectExecResponse state) {
+    return Objects.requireNonNullElse(state.getPidLong(), 0L);
+  }
+
+  static boolean hasEnded(InspectExecResponse state) {
+    return !Boolean.TRUE.equals(state.isRunning()) && state.getExitCodeLong() != null;
+  }
+}
