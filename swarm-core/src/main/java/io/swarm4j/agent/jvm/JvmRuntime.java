@@ -46,6 +46,7 @@ public final class JvmRuntime implements Runtime {
 
   private final Time time;
   private final RemainingThreads remainingThreads = new RemainingThreads();
+  private final ThreadGroups threadGroups = new ThreadGroups();
   private final JvmImages images;
   private final NodeDescription description;
   private final Map<String, HealthCallback> callbacks;
@@ -161,6 +162,10 @@ public final class JvmRuntime implements Runtime {
 
   JvmImages images() {
     return images;
+  }
+
+  ThreadGroups threadGroups() {
+    return threadGroups;
   }
 
   RemainingThreads remainingThreads() {

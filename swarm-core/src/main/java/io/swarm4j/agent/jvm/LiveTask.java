@@ -237,6 +237,7 @@ final class LiveTask implements JvmTask, StopState {
     listeners.serving().complete(null);
     listeners.end();
     stdio.closeOutput();
+    threads.end();
     ended.accept(exit);
   }
 

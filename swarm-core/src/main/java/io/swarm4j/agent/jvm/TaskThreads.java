@@ -25,13 +25,7 @@ final class TaskThreads {
   /** The tasks whose runtime was closed while their threads were still running. */
   private static final Set<AbandonedTask> ABANDONED = new LinkedHashSet<>();
 
-  /**
-   * The thread group of the task. The group is never destroyed, because a thread factory that
-   * outlives the task may still use it. Java 17 never garbage-collects such a group, so a subclass
-   * would keep the application's class loader in memory.
-   */
-  private final ThreadGroup group = new ThreadGroup("swarm-task");
-
+  private final ThreadGroups.Loan loan;
   private final ThreadFactory factory;
   private final ThreadOwnership ownership;
   private final BiConsumer<List<Thread>, List<Thread>> remaining;
@@ -49,20 +43,22 @@ final class TaskThreads {
   private long nanosOfEnded;
 
   /**
-   * Creates an empty thread group for a task.
+   * Begins to track the threads of a task in an empty thread group.
    *
    * @param name the name for the threads that the task spawns
    * @param remaining receives the threads that outlive the task, first those of its own executors
    *     and then the others
    */
   TaskThreads(
+      ThreadGroups.Loan loan,
       Time time,
       String name,
       TaskCode code,
       boolean fenced,
       BiConsumer<List<Thread>, List<Thread>> remaining) {
-    this.factory = time.newThreads(name, group);
-    this.ownership = new ThreadOwnership(code, fenced, () -> threadsOf(group));
+    this.loan = loan;
+    this.factory = time.newThreads(name, loan.group());
+    this.ownership = new ThreadOwnership(code, fenced, this::liveThreads);
     this.remaining = remaining;
   }
 
@@ -111,9 +107,14 @@ final class TaskThreads {
   /** Checks whether the calling thread is one of the task's threads. */
   boolean isCurrent() {
     Thread current = Thread.currentThread();
-    return group.parentOf(current.getThreadGroup())
+    return loan.group().parentOf(current.getThreadGroup())
         && !ThreadOwnership.isSharedByJvm(current)
-        && (isSpawned(current) || !ownership.mayShareCurrentThread());
+        && (isSpawned(current) || !(loan.isPassedOn() || ownership.mayShareCurrentThread()));
+  }
+
+  /** Lets a later task use the thread group, because this task has ended. */
+  void end() {
+    loan.giveBack();
   }
 
   private synchronized boolean isSpawned(Thread thread) {
@@ -190,13 +191,17 @@ final class TaskThreads {
    * threads that the JDK shares.
    */
   private List<Thread> unspawnedThreads() {
-    return threadsOf(group).stream()
+    return liveThreads().stream()
         .filter(thread -> !spawned.contains(thread) && !finished.contains(thread))
         .filter(thread -> !ThreadOwnership.isSharedByJvm(thread))
         .toList();
   }
 
-  private static List<Thread> threadsOf(ThreadGroup group) {
+  private List<Thread> liveThreads() {
+    if (loan.isPassedOn()) {
+      return List.of();
+    }
+    ThreadGroup group = loan.group();
     Thread[] all = new Thread[32];
     int count = group.enumerate(all);
     while (count == all.length) {
@@ -219,7 +224,7 @@ final class TaskThreads {
   }
 
   private static void forgetEndedTasks() {
-    ABANDONED.removeIf(left -> left.threads().group.activeCount() == 0);
+    ABANDONED.removeIf(left -> left.threads().liveThreads().isEmpty());
   }
 
   /**

@@ -19,17 +19,19 @@ import java.util.stream.Stream;
  * @param descriptors the number of open files and sockets, or 0 if the operating system does not
  *     report it
  * @param disk the bytes in the swarm's data directory
+ * @param groups the number of thread groups
  */
-record Footprint(long heap, int threads, long descriptors, long disk) {
+record Footprint(long heap, int threads, long descriptors, long disk, int groups) {
   private static final int COLLECTIONS = 3;
   private static final long MEGABYTE = 1 << 20;
 
   /**
    * The growth of each resource that is tolerated before a leak is reported. Some growth is normal
    * in a new swarm. It retains up to 64 MB of recent changes for watchers, and its log grows until
-   * the next snapshot.
+   * the next snapshot. Each node also keeps a thread group for each task that it can run at once.
    */
-  private static final Footprint TOLERANCE = new Footprint(80 * MEGABYTE, 12, 24, 48 * MEGABYTE);
+  private static final Footprint TOLERANCE =
+      new Footprint(80 * MEGABYTE, 12, 24, 48 * MEGABYTE, 200);
 
   static Footprint of(Path directory) {
     for (int i = 0; i < COLLECTIONS; i++) {
@@ -41,7 +43,20 @@ record Footprint(long heap, int threads, long descriptors, long disk) {
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
             ? system.getOpenFileDescriptorCount()
             : 0,
-        size(directory));
+        size(directory),
+        countThreadGroups());
+  }
+
+  Footprint withGroups(int count) {
+    return new Footprint(heap, threads, descriptors, disk, count);
+  }
+
+  private static int countThreadGroups() {
+    ThreadGroup root = Thread.currentThread().getThreadGroup();
+    while (root.getParent() != null) {
+      root = root.getParent();
+    }
+    return root.activeGroupCount();
   }
 
   private static long size(Path directory) {
@@ -80,6 +95,9 @@ record Footprint(long heap, int threads, long descriptors, long disk) {
     if (disk > before.disk + TOLERANCE.disk) {
       grown.add("disk");
     }
+    if (groups > before.groups + TOLERANCE.groups) {
+      grown.add("thread groups");
+    }
     return grown;
   }
 
@@ -87,9 +105,10 @@ record Footprint(long heap, int threads, long descriptors, long disk) {
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "heap %.1f MB, %d threads, %d descriptors, disk %.1f MB",
+        "heap %.1f MB, %d threads in %d groups, %d descriptors, disk %.1f MB",
         (double) heap / MEGABYTE,
         threads,
+        groups,
         descriptors,
         (double) disk / MEGABYTE);
   }

@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description =
         "Keeps a swarm busy while clients send requests and writes. It updates a service, drains,"
-            + " pauses and halts nodes, rotates a secret, and deploys stacks. Counts failed"
-            + " requests and lost writes. To find leaks, it compares heap, threads, file"
+            + " pauses and halts nodes, rotates a secret, deploys stacks and runs jobs. Counts failed"
+            + " requests and lost writes. To find leaks, it compares heap, threads, thread groups, file"
             + " descriptors and disk use at the end with their values after the first fifth of the"
             + " run.",
     exitCodeListHeading = "Exit codes:%n",

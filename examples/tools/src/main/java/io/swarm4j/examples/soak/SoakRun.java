@@ -4,6 +4,7 @@ import io.swarm4j.Convergence;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.Rotation;
 import io.swarm4j.Swarm;
+import io.swarm4j.Workers;
 import io.swarm4j.examples.apps.SampleImages;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.EndpointSpec;
@@ -28,15 +29,17 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Runs a soak test on a swarm in this JVM. It plays an operator who updates a service, drains,
- * pauses, halts and restarts nodes, rotates a secret, and deploys and removes stacks. Meanwhile
- * clients continuously call the service and write to the swarm's state.
+ * pauses, halts and restarts nodes, rotates a secret, deploys and removes stacks, and enqueues
+ * jobs. Meanwhile clients continuously call the service and write to the swarm's state.
  */
 final class SoakRun implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -54,6 +57,8 @@ final class SoakRun implements AutoCloseable {
    */
   private static final String ENTRY = "m1";
 
+  private static final String JOB = "empty";
+  private static final int JOBS_PER_ROUND = 500;
   private static final String SECRET = "key";
   private static final String STACK = "company";
   private static final String COMPOSE =
@@ -85,6 +90,7 @@ final class SoakRun implements AutoCloseable {
             .managers(MANAGERS)
             .workers(WORKERS)
             .images(SampleImages.all())
+            .declare(Workers.builder().job(JOB, List.of(), call -> "").build())
             .dataDirectory(directory)
             .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofMillis(500)))
             .start();
@@ -98,12 +104,19 @@ final class SoakRun implements AutoCloseable {
   boolean run(Duration time) throws IOException, InterruptedException {
     deploy();
     long begin = System.nanoTime();
+    int groupsAtStart = Footprint.of(directory).groups();
     Footprint first = null;
     do {
       List<Work> round =
           new ArrayList<>(
               List.of(
-                  this::update, this::drain, this::pause, this::rotate, this::lose, this::stack));
+                  this::update,
+                  this::drain,
+                  this::pause,
+                  this::rotate,
+                  this::lose,
+                  this::stack,
+                  this::jobs));
       Collections.shuffle(round, random);
       for (Work work : round) {
         long start = System.nanoTime();
@@ -128,7 +141,8 @@ final class SoakRun implements AutoCloseable {
     writes.close();
     writes.check();
     Footprint before = first == null ? last : first;
-    List<String> grown = last.grownSince(before);
+    // Thread groups need no warm-up, so even a single round shows their growth.
+    List<String> grown = last.grownSince(before.withGroups(groupsAtStart));
     log.accept(requests.report());
     log.accept(writes.report());
     log.accept("after the warm-up: " + before);
@@ -271,6 +285,23 @@ final class SoakRun implements AutoCloseable {
     retryWhileUnavailable(() -> swarm.nodes().join(again));
     await("ready", each -> each.status().state() == NodeState.READY, name);
     return "lost " + name;
+  }
+
+  private String jobs() throws InterruptedException {
+    String batch = UUID.randomUUID().toString();
+    retryWhileUnavailable(
+        () ->
+            swarm.transact(
+                batch,
+                tx -> {
+                  for (int i = 0; i < JOBS_PER_ROUND; i++) {
+                    tx.enqueue(JOB, Map.of());
+                  }
+                }));
+    if (!swarm.await(view -> swarm.jobs().queues().isEmpty(), TIMEOUT)) {
+      throw new IllegalStateException("the queue has not drained: " + swarm.jobs().queues());
+    }
+    return "ran " + JOBS_PER_ROUND + " enqueued jobs";
   }
 
   private String stack() throws IOException, InterruptedException {

@@ -31,10 +31,10 @@ class SoakRunTest {
 
   @Test
   void footprintNamesTheResourcesThatHaveGrown() {
-    Footprint before = new Footprint(10 << 20, 20, 30, 0);
+    Footprint before = new Footprint(10 << 20, 20, 30, 0, 5);
 
-    assertThat(new Footprint(20 << 20, 22, 30, 1 << 20).grownSince(before)).isEmpty();
-    assertThat(new Footprint(200 << 20, 40, 100, 100 << 20).grownSince(before))
-        .containsExactly("heap", "threads", "descriptors", "disk");
+    assertThat(new Footprint(20 << 20, 22, 30, 1 << 20, 90).grownSince(before)).isEmpty();
+    assertThat(new Footprint(200 << 20, 40, 100, 100 << 20, 505).grownSince(before))
+        .containsExactly("heap", "threads", "descriptors", "disk", "thread groups");
   }
 }

@@ -1,0 +1,82 @@
+package io.swarm4j.agent.jvm;
+
+import io.swarm4j.model.ScopeId;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lends thread groups to the tasks of one runtime. This class is thread-safe.
+ *
+ * <p>Java 17 keeps a thread group until it is destroyed. No group may be destroyed, because a
+ * library's thread factory can outlive the task that has created it, and still use its group. A
+ * group is therefore lent again once it is empty. It stays with its service, so that the threads of
+ * such a factory never count for other code.
+ */
+final class ThreadGroups {
+  /** The number of recently used services whose groups are kept. */
+  private static final int MAX_SERVICES = 4_096;
+
+  /** The number of returned groups that a task examines before it gets a new group. */
+  private static final int MAX_EXAMINED = 8;
+
+  private final Map<String, Queue<Loan>> returned = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** The use of a group by one task. */
+  final class Loan {
+    /** The group is no subclass, which would keep the application's class loader in memory. */
+    private final ThreadGroup group;
+
+    private final String service;
+    private volatile boolean passedOn;
+
+    private Loan(String service, ThreadGroup group) {
+      this.service = service;
+      this.group = group;
+    }
+
+    ThreadGroup group() {
+      return group;
+    }
+
+    /** Checks whether the group belongs to a later task by now. */
+    boolean isPassedOn() {
+      return passedOn;
+    }
+
+    /** Lets a later task of the service use the group. Must be called once, when the task ends. */
+    void giveBack() {
+      synchronized (ThreadGroups.this) {
+        returned.computeIfAbsent(service, first -> new ArrayDeque<>()).add(this);
+        if (returned.size() > MAX_SERVICES) {
+          returned.remove(returned.keySet().iterator().next());
+        }
+      }
+    }
+  }
+
+  /** Returns an empty group for a task of the service with the given scope and name. */
+  synchronized Loan lend(@Nullable ScopeId scope, String name) {
+    String service = scope + "/" + name;
+    Queue<Loan> earlier = returned.getOrDefault(service, new ArrayDeque<>(0));
+    for (int left = Math.min(MAX_EXAMINED, earlier.size()); left > 0; left--) {
+      Loan oldest = earlier.remove();
+      if (oldest.group.activeCount() > 0) {
+        earlier.add(oldest);
+      } else if (isUnchanged(oldest.group)) {
+        oldest.passedOn = true;
+        return new Loan(service, oldest.group);
+      }
+    }
+    return new Loan(service, new ThreadGroup("swarm-task"));
+  }
+
+  /** Checks that no task has lowered the group's priority, or has let Java 17 destroy the group. */
+  @SuppressWarnings("removal")
+  private static boolean isUnchanged(ThreadGroup group) {
+    return (Runtime.version().feature() >= 19 || !(group.isDaemon() || group.isDestroyed()))
+        && group.getMaxPriority() == group.getParent().getMaxPriority();
+  }
+}
