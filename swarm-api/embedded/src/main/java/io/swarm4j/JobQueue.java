@@ -17,9 +17,10 @@ import java.time.Duration;
  * @param waiting the number of waiting requests, including those that are due later or blocked
  * @param blocked the number of waiting requests whose job or parameters are no longer declared
  * @param failed the number of requests that wait until somebody retries or discards them
- * @param lag for how long the oldest waiting request has been due, or zero if none is due
- * @param problem why waiting requests cannot start although the job has a free run, or an empty
- *     string
+ * @param lag for how long the oldest request that waits, or whose first task does not start, has
+ *     been due. It is zero if there is none
+ * @param problem why requests make no progress, or an empty string. A job that is merely busy has
+ *     no problem
  * @since 0.10.0
  */
 public record JobQueue(

@@ -23,7 +23,8 @@ import java.util.Map;
  * @param failures the number of attempts that have failed
  * @param run the number of the run that works on the request, or 0 unless the request is running
  * @param error the error of the last failed attempt, or an empty string
- * @param problem why a waiting request cannot start until its job changes, or an empty string
+ * @param problem why a waiting request cannot start until its job changes, or why the task of a
+ *     running request does not start or end. It is otherwise an empty string
  * @param cursor the text that makes {@link Jobs#requests} continue after this request
  * @since 0.10.0
  */

@@ -218,7 +218,7 @@ public interface Jobs {
    * @param key 1 to 255 characters that identify the request within its scope and job, or null for
    *     no key
    * @return the id of the new request, or empty if nothing was added because a waiting or running
-   *     request has the key
+   *     request has the key. A blocked request gives up its key, and is kept as failed
    * @since 0.10.0
    */
   default Optional<String> enqueue(

@@ -12,17 +12,20 @@ import io.swarm4j.model.JobRun;
 import io.swarm4j.model.RestartPolicy;
 import java.io.IOError;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
@@ -127,6 +130,48 @@ class QueuedWorkersTest {
       awaitFailedRequest(swarm);
 
       assertThat(log).contains("was stopped", "the upload is incomplete");
+    }
+  }
+
+  @Test
+  void aNewVersionTakesTheKeyOfARequestThatItsDeclarationIsAboutToBlock(@TempDir Path data) {
+    Workers first =
+        Workers.builder().version("1").job("work", List.of("format"), call -> "").build();
+    Workers second = Workers.builder().version("2").job("work", List.of(), call -> "").build();
+    try (Swarm swarm = Swarm.builder().network(false).dataDirectory(data).declare(first).start()) {
+      swarm.jobs().enqueue("work", Map.of("format", "csv"), swarm.time().now().plus(LIMIT), "k");
+    }
+    try (Swarm swarm = Swarm.builder().network(false).dataDirectory(data).declare(second).start()) {
+      assertThat(swarm.jobs().enqueue("work", Map.of(), null, "k")).isPresent();
+      awaitFailedRequest(swarm);
+    }
+  }
+
+  @Test
+  void aThreadThatIgnoresItsInterruptShowsAsTheProblemOfItsQueue() throws InterruptedException {
+    Semaphore release = new Semaphore(0);
+    CountDownLatch begun = new CountDownLatch(1);
+    Workers.Function deaf =
+        call -> {
+          begun.countDown();
+          release.acquireUninterruptibly();
+          return "";
+        };
+    Workers workers =
+        Workers.builder()
+            .job("work", List.of(), deaf)
+            .customize("work", spec -> spec.withStopGrace(Duration.ZERO))
+            .build();
+    try (Swarm swarm = Swarm.builder().network(false).declare(workers).start()) {
+      swarm.jobs().enqueue("work", Map.of());
+      begun.await();
+      swarm.jobs().cancel("work", 1);
+
+      assertThat(
+              swarm.await(
+                  view -> swarm.jobs().queues().get(0).problem().contains("does not end"), LIMIT))
+          .isTrue();
+      release.release();
     }
   }
 

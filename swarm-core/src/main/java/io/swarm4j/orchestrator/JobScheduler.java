@@ -1,13 +1,12 @@
 package io.swarm4j.orchestrator;
 
-import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobSchedule.Concurrency;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.internal.Durations;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.Interval;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Change;
@@ -57,7 +56,6 @@ public final class JobScheduler implements Reconciler {
 
   private final JobCalendar calendar;
   private final Map<ServiceId, Timer> alarms = new LinkedHashMap<>();
-  private final Map<Deadline, Timer> deadlines = new LinkedHashMap<>();
 
   private boolean checksClock;
   private Timer advances = Timer.NONE;
@@ -65,7 +63,8 @@ public final class JobScheduler implements Reconciler {
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
-  private record Deadline(ServiceId service, int iteration) {}
+  @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
+  private RunDeadlines deadlines;
 
   public JobScheduler(JobCalendar calendar) {
     this.calendar = calendar;
@@ -74,6 +73,7 @@ public final class JobScheduler implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
+    deadlines = new RunDeadlines(newControl);
     advances = ClockSteps.onAdvance(control, this::checkAll);
     checkAll(tx);
   }
@@ -86,7 +86,7 @@ public final class JobScheduler implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
       if (change.after() instanceof Service after && after.spec().mode().isJob()) {
-        forgetDeadlinesOfEndedRuns(tx, after);
+        deadlines.forgetEndedRuns(tx, after);
         Service present = tx.service(after.id());
         if (present != null) {
           boolean anew = change.before() instanceof Service was && hasScheduleChanged(was, after);
@@ -99,6 +99,8 @@ public final class JobScheduler implements Reconciler {
         }
       } else if (change.before() instanceof Service gone && change.after() == null) {
         cancel(alarms.remove(gone.id()));
+      } else if (change.after() instanceof Task task && task.iteration() > 0) {
+        deadlines.taskChanged(tx, task);
       }
     }
   }
@@ -156,7 +158,7 @@ public final class JobScheduler implements Reconciler {
       return;
     }
     Service present = startQueuedRun(tx, service);
-    watchDeadlines(tx, present);
+    deadlines.watch(tx, present);
     JobSchedule schedule = present.spec().effectiveJob().schedule();
     if (schedule == null || WorkerLabels.isPaused(present.spec())) {
       return;
@@ -327,48 +329,6 @@ public final class JobScheduler implements Reconciler {
     return tx.put(service.withJob(status.withSchedule(status.scheduledUpTo(), waiting)));
   }
 
-  private void watchDeadlines(Transaction tx, Service service) {
-    JobPolicy policy = service.spec().effectiveJob();
-    for (JobRun run : JobWrites.status(tx, service).active()) {
-      Deadline key = new Deadline(service.id(), run.iteration());
-      if (policy.deadline() != null && !deadlines.containsKey(key)) {
-        Duration left = ClockSteps.remaining(control, run.startedAt(), policy.deadline());
-        deadlines.put(key, control.after(left, later -> timeOut(later, key)));
-      }
-    }
-  }
-
-  /** Cancels the timers of ended runs, of which a busy queue would otherwise leave millions. */
-  private void forgetDeadlinesOfEndedRuns(Transaction tx, Service job) {
-    for (JobRun run : JobWrites.status(tx, job).runs()) {
-      if (!deadlines.isEmpty() && !run.isActive() && run.state() != JobRun.State.SKIPPED) {
-        cancel(deadlines.remove(new Deadline(job.id(), run.iteration())));
-      }
-    }
-  }
-
-  private void timeOut(Transaction tx, Deadline key) {
-    deadlines.remove(key);
-    Service service = tx.service(key.service());
-    JobRun run =
-        service == null || service.job() == null ? null : service.job().run(key.iteration());
-    if (service == null || run == null || !run.isActive()) {
-      return;
-    }
-    Duration deadline = service.spec().effectiveJob().deadline();
-    if (deadline != null
-        && ClockSteps.remaining(control, run.startedAt(), deadline).compareTo(Duration.ZERO) <= 0) {
-      JobWrites.end(
-          tx,
-          service,
-          run,
-          JobRun.State.TIMED_OUT,
-          "the run did not finish within its deadline of " + Durations.compact(deadline));
-    } else {
-      check(tx, service);
-    }
-  }
-
   private static void cancel(@Nullable Timer timer) {
     if (timer != null) {
       timer.cancel();
@@ -379,7 +339,6 @@ public final class JobScheduler implements Reconciler {
   public void end() {
     advances.cancel();
     alarms.clear();
-    deadlines.clear();
     checksClock = false;
   }
 }

@@ -45,8 +45,10 @@ final class JobServices {
 
   private final RestartSupervisor restarts;
   private final LostNodes lost;
+  private final IdleAttempts idle;
 
-  JobServices(RestartSupervisor restarts, LostNodes lost) {
+  JobServices(RestartSupervisor restarts, LostNodes lost, IdleAttempts idle) {
+    this.idle = idle;
     this.restarts = restarts;
     this.lost = lost;
   }
@@ -58,10 +60,16 @@ final class JobServices {
   boolean reconcile(Transaction tx, Service service) {
     Service present = reopenForNewNodes(tx, applySpecChange(tx, service));
     for (JobRun run : JobWrites.status(tx, present).active()) {
+      String withdrawal = idle.whyToWithdraw(tx, present, run);
+      if (withdrawal != null) {
+        present = JobWrites.end(tx, present, run, JobRun.State.CANCELLED, withdrawal);
+        continue;
+      }
       Slots slots = survey(tx, present, run);
       if (!fill(tx, present, run, slots)) {
         return false;
       }
+      idle.replaceOutdatedTasks(tx, present, run);
       Service latest = tx.service(service.id());
       if (latest != null && slots.isOver()) {
         present = finish(tx, latest, run, slots);

@@ -37,6 +37,7 @@ public final class ServiceOrchestrator implements Reconciler {
   private final ReplicatedServices replicated;
   private final GlobalServices global;
   private final GlobalMoves globalMoves = new GlobalMoves();
+  private final IdleAttempts idleAttempts;
   private final JobServices jobs;
   private final Set<ServiceId> dirtyServices = new LinkedHashSet<>();
   private final Set<Slot> dirtySlots = new LinkedHashSet<>();
@@ -56,7 +57,8 @@ public final class ServiceOrchestrator implements Reconciler {
   public ServiceOrchestrator(RestartSupervisor restarts) {
     this.replicated = new ReplicatedServices(restarts, lost);
     this.global = new GlobalServices(restarts, lost, globalMoves);
-    this.jobs = new JobServices(restarts, lost);
+    this.idleAttempts = new IdleAttempts(restarts, dirtyServices::add);
+    this.jobs = new JobServices(restarts, lost, idleAttempts);
     restarts.onOverdue(this::touch);
   }
 
@@ -67,6 +69,7 @@ public final class ServiceOrchestrator implements Reconciler {
     drains.begin(newControl, tx);
     replicated.begin(newControl);
     globalMoves.begin(newControl);
+    idleAttempts.begin(newControl);
     for (Service service : tx.services()) {
       dirtyServices.add(service.id());
       trackDependent(service, false);

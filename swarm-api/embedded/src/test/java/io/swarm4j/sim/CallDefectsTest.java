@@ -19,6 +19,7 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.JobScheduler;
 import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.State;
@@ -305,7 +306,7 @@ class CallDefectsTest {
     public void reconcile(List<Change> changes, Transaction tx) {
       Service job = tx.serviceNamed(SimulatedCallers.CALLED_JOB);
       if (job != null) {
-        new CallQueue()
+        new CallQueue(new Eligibility(List.of()))
             .reconcile(
                 CallQueue.tickets(tx, job).stream()
                     .sorted(Comparator.comparingLong(ticket -> -ticket.meta().version()))

@@ -4,6 +4,7 @@ import static io.swarm4j.model.internal.QuotaAmounts.name;
 import static io.swarm4j.model.internal.QuotaAmounts.ofTask;
 import static io.swarm4j.model.internal.QuotaAmounts.text;
 
+import io.swarm4j.internal.api.CallQueue;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Id;
@@ -60,7 +61,9 @@ public final class ScopeQuotas {
       // Groups the changes by tenant scope for the quota check. Objects of the default scope belong
       // to no tenant and are left out. So are the application's records, because RecordLimits
       // checks their limits.
-      if (!object.scope().isEmpty() && !(object instanceof StoredRecord)) {
+      if (!object.scope().isEmpty()
+          && !(object instanceof StoredRecord)
+          && !CallQueue.awaitsPlaceOfRequest(change)) {
         byScope.computeIfAbsent(object.scope(), name -> new ArrayList<>()).add(change);
       }
     }

@@ -76,7 +76,11 @@ final class StoredBytes {
     Map<String, List<Change>> byScope = new LinkedHashMap<>();
     for (Change change : changes) {
       if (isCounted(change.latest()) && !isAlwaysAllowed(change)) {
-        byScope.computeIfAbsent(change.latest().scope(), any -> new ArrayList<>()).add(change);
+        // A new request can replace the record of a blocked one, which is kept under another name.
+        boolean enqueues = RequestTable.isRequest(change.after());
+        byScope
+            .computeIfAbsent(change.latest().scope(), any -> new ArrayList<>())
+            .add(enqueues ? new Change(null, change.after()) : change);
       }
     }
     byScope.forEach((name, own) -> check(whole, name, own));
@@ -185,7 +189,7 @@ final class StoredBytes {
     QuotaFaults.orThrow(
         Check.of("quota")
             .that(
-                total <= budget,
+                total <= budget || total - exemptBytes(whole, changes) <= budget,
                 "stored-bytes",
                 Amounts.bytes(total),
                 "at most "
@@ -199,6 +203,26 @@ final class StoredBytes {
                     + Amounts.bytes(copies)
                     + "; remove or shorten some, wait until earlier tasks have ended, or ask for a larger"
                     + " quota"));
+  }
+
+  /**
+   * Returns the bytes of the enqueued requests of the jobs that the changes update or run. A full
+   * queue must not prevent the update that lets it drain. Changes that add a record or a request
+   * get no such allowance.
+   */
+  private long exemptBytes(State whole, List<Change> changes) {
+    long bytes = 0;
+    for (Change change : changes) {
+      if (change.after() instanceof StoredRecord) {
+        return 0;
+      } else if (change.after() instanceof Service job && job.spec().mode().isJob()) {
+        for (StoredRecord request :
+            whole.in(job.scope()).records(RequestTable.kindOf(job.name()))) {
+          bytes += size(request);
+        }
+      }
+    }
+    return bytes;
   }
 
   /** Returns the number of bytes that a scope may store, or -1 if there is no limit. */

@@ -1,18 +1,22 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.internal.queue.QueueReport;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.JobWrites;
 import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
@@ -65,6 +69,15 @@ public final class CallQueue implements Reconciler {
   private static final String KIND = StoredRecord.RESERVED + "call.";
 
   private final Map<ServiceId, Set<RecordId>> queues = new LinkedHashMap<>();
+
+  /** The jobs whose oldest call waits until an enqueued run frees a place in the scope's quota. */
+  private final Set<ServiceId> overQuota = new LinkedHashSet<>();
+
+  private final Eligibility eligibility;
+
+  public CallQueue(Eligibility eligibility) {
+    this.eligibility = eligibility;
+  }
 
   /**
    * A request to run a job, which is stored in the job's queue until the run can start.
@@ -170,6 +183,25 @@ public final class CallQueue implements Reconciler {
     return new Change(job, job.withJob(status.adding(run)));
   }
 
+  /**
+   * Checks whether a change {@linkplain #asRun stands for} a call of a job that has enqueued runs.
+   * Such a call adds nothing to a full quota, because it waits for the place of one of those runs.
+   */
+  public static boolean awaitsPlaceOfRequest(Change change) {
+    return change.before() instanceof Service before
+        && change.after() instanceof Service after
+        && before.specVersion() == after.specVersion()
+        && before.job() != null
+        && after.job() != null
+        && after.job().iteration() == before.job().iteration() + 1
+        && JobVariables.isCall(after.job().runs().get(0).parameters())
+        && hasEnqueuedRuns(before);
+  }
+
+  static boolean hasEnqueuedRuns(Service job) {
+    return job.job() != null && job.job().active().stream().anyMatch(JobVariables::isEnqueued);
+  }
+
   private static @Nullable ServiceId jobOf(StoreObject object) {
     return object instanceof StoredRecord record && record.kind().startsWith(KIND)
         ? ServiceId.parse(record.kind().substring(KIND.length()))
@@ -203,8 +235,18 @@ public final class CallQueue implements Reconciler {
       } else if (change.latest() instanceof Service service && queues.containsKey(service.id())) {
         changed.add(service.id());
       }
+      if (!overQuota.isEmpty() && mayFreeQuota(change.latest())) {
+        changed.addAll(overQuota);
+        overQuota.clear();
+      }
     }
     changed.forEach(job -> serve(tx, job));
+  }
+
+  private static boolean mayFreeQuota(StoreObject changed) {
+    return changed instanceof Service
+        || changed instanceof Scope
+        || (changed instanceof Task task && !task.isDesiredAlive());
   }
 
   private Set<RecordId> queueOf(ServiceId job) {
@@ -221,6 +263,10 @@ public final class CallQueue implements Reconciler {
       Ticket ticket = Ticket.decode(stored);
       if (job != null && accepts(tx, job, ticket)) {
         if (!JobWrites.mayStart(job)) {
+          return;
+        } else if (hasEnqueuedRuns(job)
+            && !QueueReport.whyOverQuota(tx, job, eligibility).isEmpty()) {
+          overQuota.add(id);
           return;
         }
         start((StoreTransaction) tx, job, ticket);
@@ -263,5 +309,6 @@ public final class CallQueue implements Reconciler {
   @Override
   public void end() {
     queues.clear();
+    overQuota.clear();
   }
 }

@@ -265,7 +265,7 @@ final class JobCall {
     marked.put(JobVariables.CALL, id);
     boolean queues = CallQueue.isAvailable(tx);
     int waiting = queues ? CallQueue.tickets(tx, present).size() : 0;
-    if (JobWrites.mayStart(present) && waiting == 0 && (!queues || host.state().isLeading())) {
+    if (JobWrites.mayStart(present) && waiting == 0 && (!queues || startsDirectly(present))) {
       JobWrites.start(tx, present, null, marked);
     } else if (!queues) {
       return JOB_IS_FULL;
@@ -276,6 +276,10 @@ final class JobCall {
       CallQueue.add(tx, present, id, new CallQueue.Ticket(end, context.actor(), marked));
     }
     return "";
+  }
+
+  private boolean startsDirectly(Service present) {
+    return host.state().isLeading() && !CallQueue.hasEnqueuedRuns(present);
   }
 
   private void answered(

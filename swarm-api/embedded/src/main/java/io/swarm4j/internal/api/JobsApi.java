@@ -193,7 +193,7 @@ public record JobsApi(Host host) implements Jobs {
   @Override
   public List<JobRequest> requests(
       String job, JobRequest.@Nullable State state, @Nullable String after, int limit) {
-    return QueueReport.page(host.view(), job, state, after, limit);
+    return QueueReport.page(host.view(), host.now(), job, state, after, limit);
   }
 
   @Override

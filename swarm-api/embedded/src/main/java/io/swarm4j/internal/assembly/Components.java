@@ -88,6 +88,7 @@ public final class Components {
   private static List<Reconciler> of(
       AllocatorOptions allocation, PlacementOptions placement, BooleanSupplier closing) {
     RestartSupervisor restarts = new RestartSupervisor();
+    Eligibility eligibility = new Eligibility(placement.filters());
     Scheduler scheduler = new Scheduler(placement);
     return List.of(
         new Owners(),
@@ -98,11 +99,11 @@ public final class Components {
         new PayloadChanges(),
         new JobScheduler(CronCalendar.INSTANCE),
         new ScheduleWarnings(),
-        new CallQueue(),
+        new CallQueue(eligibility),
         // The updater must precede the reconcilers that replace tasks. If a failed task makes the
         // updater pause an update, they then already see the pause.
         new Updater(restarts),
-        new RequestStarter(new Eligibility(placement.filters()), closing),
+        new RequestStarter(eligibility, closing),
         new ServiceOrchestrator(restarts),
         new DependencyGate(),
         new ConstraintEnforcer(restarts),

@@ -124,8 +124,8 @@ public final class RequestLedger {
                     .cancelAsync(QUEUED_JOB, running.isEmpty() ? 0 : running.get(0).run()));
   }
 
-  private static List<JobRequest> list(State state, JobRequest.State wanted, int limit) {
-    return QueueReport.page(state, QUEUED_JOB, wanted, null, limit);
+  private List<JobRequest> list(State state, JobRequest.State wanted, int limit) {
+    return QueueReport.page(state, time.now(), QUEUED_JOB, wanted, null, limit);
   }
 
   void committed(Commit commit) {

@@ -6,6 +6,7 @@ import io.swarm4j.internal.api.CallArguments;
 import io.swarm4j.internal.api.JobsApi;
 import io.swarm4j.internal.records.RecordsApi;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.Fault;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.RecordId;
@@ -13,7 +14,9 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Confinement;
+import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.QueuedRequest;
@@ -121,20 +124,37 @@ public final class NewRequest {
         Premise.Type.RECORD, scope, RequestTable.kindOf(job), QueuedRequest.nameForKey(key));
   }
 
+  /** Checks whether the request's key is free, or belongs to a request that is blocked. */
+  public boolean getsKey(State scope) {
+    StoredRecord holder = (StoredRecord) target(scope.confinedTo()).find(scope);
+    if (holder == null) {
+      return true;
+    }
+    QueuedRequest other = QueuedRequest.of(holder);
+    return other.progress().attempt() == null
+        && !QueueReport.whyBlocked(
+                scope, scope.serviceNamed(job), List.copyOf(other.arguments().keySet()))
+            .isEmpty();
+  }
+
   /**
-   * Checks the request against its job, and stores it unless its key is taken. The job's service
-   * changes with each run, so reading it must not cause a conflict. The leader checks again that
-   * the job exists and that the queue has room.
+   * Checks the request against its job, and stores it if it {@linkplain #getsKey gets its key}. A
+   * blocked request with that key is kept as failed. The job's service changes with each run, so
+   * reading it must not cause a conflict. The leader checks again that the job exists and that the
+   * queue has room.
    */
-  public void store(Transaction tx, String actor) {
+  public void store(Transaction tx, String actor, boolean getsKey) {
     ReadSet.unrecorded(
         tx,
         () -> {
           Service present = acceptingJob(tx);
-          if (!hasKey() || target(present.scope()).find(tx) == null) {
+          if (getsKey && (!hasKey() || getsKey(tx))) {
             LevelRaise.require(
                 Confinement.whole(tx), QueuedRequest.LEVEL, "enqueuing a run of job " + job);
             RecordLimits.requireRoomForRequest(tx, present.scope(), job);
+            if (hasKey() && target(present.scope()).find(tx) instanceof StoredRecord blocked) {
+              RequestWrites.displace(tx, blocked, id());
+            }
             tx.put(
                 toRecord(
                     tx,
@@ -169,6 +189,25 @@ public final class NewRequest {
           "no job has the name " + job + "; a request needs the job's name, not its id");
     }
     CallArguments.check(tx, present, arguments);
+    if (WorkerLabels.isWorker(present.spec()) && arguments.containsValue(JobVariables.ABSENT)) {
+      refuseAbsentValues(present);
+    }
     return present;
+  }
+
+  /** Rejects the value that a worker's code takes for an omitted parameter, if that is required. */
+  private void refuseAbsentValues(Service worker) {
+    Check check = Check.of("Jobs");
+    for (String name : worker.spec().effectiveJob().required()) {
+      check.that(
+          !JobVariables.ABSENT.equals(arguments.get(name)),
+          Fault.Code.MISSING,
+          "parameters." + name,
+          JobVariables.ABSENT,
+          "another value for this required parameter, because "
+              + JobVariables.ABSENT
+              + " stands for an omitted one");
+    }
+    check.orThrow();
   }
 }

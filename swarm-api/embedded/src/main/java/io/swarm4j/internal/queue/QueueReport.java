@@ -71,13 +71,24 @@ public final class QueueReport {
     if (problem.isEmpty() && job != null && queue.waiting() > 0) {
       if (WorkerLabels.isPaused(job.spec())) {
         problem = "the worker is paused; resume it";
-      } else if (RequestStarter.hasFreeRun(job, now)) {
+      } else if (RequestStarter.hasFreeRun(state, job, now)) {
         problem = whyOverQuota(state, job, eligibility);
       }
     }
+    StalledRuns stalled = new StalledRuns(state, job, now);
+    if (problem.isEmpty() && queue.waiting() + queue.running() > 0) {
+      problem = stalled.firstProblem();
+    }
+    Stream<Instant> unstarted =
+        Stream.iterate(
+                queue.next(Lane.RUNNING, null),
+                Objects::nonNull,
+                entry -> queue.next(Lane.RUNNING, entry.position()))
+            .map(Entry::request)
+            .filter(request -> stalled.waitsForItsStart(runOf(request)))
+            .map(QueueReport::dueOf);
     Duration lag =
-        heads(queue, Lane.IMMEDIATE, Lane.TIMED)
-            .map(Entry::dueSince)
+        Stream.concat(heads(queue, Lane.IMMEDIATE, Lane.TIMED).map(Entry::dueSince), unstarted)
             .filter(now::isAfter)
             .min(Comparator.naturalOrder())
             .map(due -> Duration.between(due, now))
@@ -91,6 +102,16 @@ public final class QueueReport {
                 .orElse(name);
     return new JobQueue(
         spelling, queue.running(), queue.waiting(), blocked, queue.failed(), lag, problem);
+  }
+
+  private static int runOf(QueuedRequest request) {
+    QueuedRequest.Attempt attempt = request.progress().attempt();
+    return attempt == null ? 0 : attempt.run();
+  }
+
+  private static Instant dueOf(QueuedRequest request) {
+    return Objects.requireNonNullElse(
+        request.progress().due(), Objects.requireNonNull(request.arrival()).at());
   }
 
   private static Stream<Entry> heads(RequestQueue queue, Lane... lanes) {
@@ -127,7 +148,7 @@ public final class QueueReport {
   /**
    * Returns why the scope's quota allows no further run of a job, or an empty string if it does.
    */
-  static String whyOverQuota(State state, Service job, Eligibility eligibility) {
+  public static String whyOverQuota(State state, Service job, Eligibility eligibility) {
     try {
       if (!job.scope().isEmpty()) {
         ScopeQuotas.check(
@@ -143,6 +164,7 @@ public final class QueueReport {
 
   public static List<JobRequest> page(
       State state,
+      Instant now,
       String job,
       JobRequest.@Nullable State wanted,
       @Nullable String after,
@@ -153,11 +175,12 @@ public final class QueueReport {
     Position from = after == null ? null : parseCursor(after);
     requireKnown(state, job);
     RequestQueue queue = queueOf(state, job);
+    StalledRuns stalled = new StalledRuns(state, state.serviceNamed(job), now);
     List<JobRequest> page = new ArrayList<>();
     for (Lane lane : Lane.values()) {
       Entry entry = wanted == null || wanted == stateOf(lane) ? queue.next(lane, from) : null;
       for (; entry != null && page.size() < limit; entry = queue.next(lane, entry.position())) {
-        page.add(describe(state, entry));
+        page.add(describe(state, entry, stalled));
       }
     }
     return List.copyOf(page);
@@ -183,24 +206,23 @@ public final class QueueReport {
     };
   }
 
-  private static JobRequest describe(State state, Entry entry) {
+  private static JobRequest describe(State state, Entry entry, StalledRuns stalled) {
     QueuedRequest request = entry.request();
     Progress progress = request.progress();
     Position at = entry.position();
-    Instant enqueued = Objects.requireNonNull(request.arrival()).at();
     return new JobRequest(
         JobVariables.keyOf(request.id()),
         request.key(),
         stateOf(at.lane()),
         Collections.unmodifiableMap(request.arguments()),
-        enqueued,
-        Objects.requireNonNullElse(progress.due(), enqueued),
+        Objects.requireNonNull(request.arrival()).at(),
+        dueOf(request),
         progress.failures(),
-        progress.attempt() == null ? 0 : progress.attempt().run(),
+        runOf(request),
         progress.error(),
         stateOf(at.lane()) == JobRequest.State.WAITING
             ? whyBlocked(state, state.serviceNamed(request.job()), entry.names())
-            : "",
+            : stalled.problemOf(runOf(request)),
         at.lane()
             + "."
             + at.dueMillis()

@@ -4,6 +4,7 @@ import io.swarm4j.Jobs;
 import io.swarm4j.internal.api.CallQueue;
 import io.swarm4j.internal.api.WorkerReport;
 import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
@@ -107,6 +108,17 @@ final class RequestAttempts {
     return false;
   }
 
+  /** Returns the number of a job's ended runs whose tasks may still be working. */
+  static long stoppingRuns(State state, Service job, JobStatus status) {
+    return state.tasksOf(job.id()).stream()
+        .filter(task -> !task.isDesiredAlive() && mayWork(state, task))
+        .map(Task::iteration)
+        .distinct()
+        .map(status::run)
+        .filter(run -> run == null || !run.isActive())
+        .count();
+  }
+
   /**
    * Checks whether a task must be awaited. Only a fenced task is awaited on a node that is down.
    */
@@ -124,24 +136,24 @@ final class RequestAttempts {
   }
 
   /**
-   * Checks whether a run has ended because of its own code. A timeout does not count if the run has
-   * waited for a node all the time, or has had to leave one. A deadline below the pause always
-   * counts, because the request would otherwise be attempted in a busy loop.
+   * Checks whether a run has ended because of its own code. A timeout does not count if a task that
+   * had started has had to leave its node.
    */
   private static boolean usesAttempt(State state, JobRun run, List<Task> tasks) {
     if (run.state() != JobRun.State.TIMED_OUT) {
       return run.state() == JobRun.State.FAILED && tasks.stream().anyMatch(TaskEnds::isOwnFailure);
     }
-    boolean started = tasks.stream().anyMatch(task -> task.status().container() != null);
-    boolean moved =
-        tasks.stream().map(Task::slot).distinct().count() < tasks.size()
-            || tasks.stream()
-                .anyMatch(
-                    task ->
-                        task.status().reason() instanceof Reason.NodeLost
-                            || isOnLostNode(state, task));
-    return (started && !moved)
-        || run.startedAt().plus(PAUSE).isAfter(Objects.requireNonNull(run.endedAt()));
+    // A leader of version 0.10.0 also times out a run whose tasks have not started.
+    List<Task> started = tasks.stream().filter(task -> task.status().container() != null).toList();
+    return !started.isEmpty() && started.stream().noneMatch(task -> hasMoved(state, task, tasks));
+  }
+
+  private static boolean hasMoved(State state, Task task, List<Task> ofRun) {
+    return task.status().reason() instanceof Reason.NodeLost
+        || isOnLostNode(state, task)
+        || ofRun.stream()
+            .anyMatch(
+                next -> next.slot().equals(task.slot()) && next.generation() > task.generation());
   }
 
   private static String errorOf(State state, JobRun run, List<Task> tasks) {

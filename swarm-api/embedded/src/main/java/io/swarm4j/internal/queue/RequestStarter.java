@@ -16,6 +16,7 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.internal.DueClock;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.RequestQueue;
@@ -230,7 +231,7 @@ public final class RequestStarter implements Reconciler {
    */
   private boolean startNext(StoreTransaction tx, Name name, Served served) {
     Service job = tx.in(name.scope).serviceNamed(name.job);
-    Entry next = job != null && hasFreeRun(job, tx.now()) ? nextDue(tx, job, served) : null;
+    Entry next = job != null && hasFreeRun(tx, job, tx.now()) ? nextDue(tx, job, served) : null;
     if (job == null || next == null) {
       leaveQuotaLine(name);
       return false;
@@ -289,9 +290,10 @@ public final class RequestStarter implements Reconciler {
   }
 
   /**
-   * Checks whether the job has room for a run that replaces no other and delays no due schedule.
+   * Checks whether the job has room for a run that replaces no other and delays no due schedule. A
+   * run that has ended keeps its place until its tasks have stopped.
    */
-  static boolean hasFreeRun(Service job, Instant now) {
+  static boolean hasFreeRun(State state, Service job, Instant now) {
     JobStatus status = job.job();
     if (status == null
         || status.specVersion() != job.specVersion()
@@ -301,9 +303,11 @@ public final class RequestStarter implements Reconciler {
     JobPolicy policy = job.spec().effectiveJob();
     Interval delay = policy.schedule() == null ? null : Interval.delayOf(policy.schedule());
     Instant scheduled = delay == null ? null : delay.afterLastRun(status, now);
-    return status.active().size() < Math.max(1, policy.concurrentRuns())
+    int free = Math.max(1, policy.concurrentRuns()) - status.active().size();
+    return free > 0
         && status.waiting().isEmpty()
-        && (scheduled == null || scheduled.isAfter(now));
+        && (scheduled == null || scheduled.isAfter(now))
+        && RequestAttempts.stoppingRuns(state, job, status) < free;
   }
 
   @Override

@@ -113,6 +113,14 @@ public final class RequestWrites {
     }
   }
 
+  /** Keeps a blocked request as failed, which frees its key for the request with the given id. */
+  static void displace(Transaction tx, StoredRecord blocked, String successor) {
+    Progress last = QueuedRequest.of(blocked).progress();
+    String error =
+        "the job no longer accepted its parameters, so " + successor + " has taken its key";
+    update(tx, blocked, new Progress(last.due(), last.failures(), error, true, null));
+  }
+
   /**
    * Removes a service and the requests for its name. Only an explicit removal may call this method,
    * because a deployment that omits a job must keep its requests.

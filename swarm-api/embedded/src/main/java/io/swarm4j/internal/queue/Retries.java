@@ -19,8 +19,7 @@ record Retries(long attempts, Duration firstDelay, RestartPolicy.Backoff backoff
   static Retries of(ServiceSpec job) {
     RestartPolicy policy = job.task().effectiveRestart();
     // A declared worker has the condition NONE by default, which applies only to its other runs.
-    boolean inherited =
-        WorkerLabels.isWorker(job) && policy.withMaxAttempts(0).equals(WorkerSpecs.NEVER);
+    boolean inherited = WorkerLabels.isWorker(job) && isInherited(policy);
     if (policy.condition() == RestartPolicy.RestartCondition.NONE && !inherited) {
       return new Retries(1, Duration.ZERO, DOUBLING);
     } else if (policy.maxAttempts() > 0) {
@@ -32,6 +31,15 @@ record Retries(long attempts, Duration firstDelay, RestartPolicy.Backoff backoff
         inherited || policy.backoff().equals(RestartPolicy.Backoff.DEFAULT)
             ? DOUBLING
             : policy.backoff());
+  }
+
+  /** Checks whether a policy is a declared worker's default, or that default with retries. */
+  private static boolean isInherited(RestartPolicy policy) {
+    RestartPolicy base = WorkerSpecs.NEVER;
+    return policy.equals(
+        policy.maxAttempts() == 0
+            ? base
+            : base.withMaxAttempts(policy.maxAttempts()).withDelay(policy.delay()));
   }
 
   Duration delayAfter(int failures) {

@@ -11,6 +11,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
 import io.swarm4j.write.internal.Premise;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,7 @@ final class Draft {
    */
   private final Set<Premise.Key> dependencies = new LinkedHashSet<>();
 
+  private final List<Predicate<State>> assumptions = new ArrayList<>();
   private final List<Step> steps = new ArrayList<>();
   private final List<ServiceSpec> unresolved = new ArrayList<>();
   private final long seed;
@@ -132,6 +135,16 @@ final class Draft {
       preview = new Preview();
     }
     return preview.state();
+  }
+
+  /**
+   * Makes the user's function run again if a question has another answer at the commit than in the
+   * snapshot. Unlike a read, the question is not repeated by the leader of a follower, so it can
+   * concern an object that changes all the time.
+   */
+  void assume(Predicate<State> question) {
+    boolean answer = question.test(snapshot);
+    assumptions.add(state -> question.test(state) == answer);
   }
 
   /**
@@ -267,7 +280,8 @@ final class Draft {
    *     changed
    */
   @Nullable List<Premise> applyTo(Transaction tx, ImagePins pins) {
-    if (firstChangedRead(tx) != null) {
+    if (firstChangedRead(tx) != null
+        || !ReadSet.unrecorded(tx, () -> assumptions.stream().allMatch(each -> each.test(tx)))) {
       return null;
     }
     List<Premise> premises = new ArrayList<>(reads.values());

@@ -263,11 +263,15 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
     return enqueue(new NewRequest(host, job, parameters, due, key));
   }
 
-  /** Adds a request to this transaction, and returns whether its key is free. */
+  /** Adds a request to this transaction, and returns whether it gets its key. */
   public boolean enqueue(NewRequest request) {
     request.content().forEach(draft.content()::add);
     Premise.Key target = request.target(scope);
-    boolean free = !request.hasKey() || target.find(draft.read(target)) == null;
+    boolean free = !request.hasKey() || request.getsKey(draft.read(target).in(scope));
+    if (request.hasKey()) {
+      // A deployment can block or unblock the key's holder without changing its record.
+      draft.assume(state -> request.getsKey(state.in(scope)));
+    }
     write(
         target,
         String.class,
@@ -277,7 +281,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
           if (draft.isPreview(tx)) {
             request.preview(tx);
           } else {
-            request.store(tx, draft.context().actor());
+            request.store(tx, draft.context().actor(), free);
           }
         });
     return free;
