@@ -9,14 +9,9 @@ import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.time.Chance;
-import io.swarm4j.write.internal.Forwarder;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A simulator scenario that tests the Java API under faults. Client programs on all managers call
@@ -25,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * skewed. The faults are injected in episodes that do not overlap.
  */
 final class CallsStory extends Story {
-  private static final List<String> MANAGERS = List.of("m1", "m2", "m3");
+  private static final List<String> MANAGERS = ClientPrograms.MANAGERS;
   private static final List<Action> ANY_TIME =
       List.of(
           Action.CALL,
@@ -36,7 +31,7 @@ final class CallsStory extends Story {
           Action.ADD_LINE,
           Action.CLAIM,
           Action.WATCH);
-  private static final List<Action> OF_QUEUES =
+  static final List<Action> OF_QUEUES =
       List.of(
           Action.ENQUEUE,
           Action.ENQUEUE_FOR_LATER,
@@ -46,7 +41,6 @@ final class CallsStory extends Story {
           Action.RETRY_REQUEST,
           Action.CANCEL_ATTEMPT);
   private static final int EPISODES = 6;
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration BETWEEN_EPISODES = Duration.ofSeconds(15);
 
   /**
@@ -56,17 +50,12 @@ final class CallsStory extends Story {
   private static final Duration TO_RECOVER = Duration.ofMinutes(6);
 
   private final boolean enqueues;
-  private int numbers;
-
-  /**
-   * The client programs of the simulated swarm on which this scenario currently runs. They are
-   * replaced when the simulator replays the scenario on a new swarm to minimize a failure.
-   */
-  private @Nullable Run run;
+  private final ClientPrograms.Script clients;
 
   private CallsStory(Plan plan, Chance chance, boolean enqueues) {
     super(plan, chance);
     this.enqueues = enqueues;
+    this.clients = new ClientPrograms.Script(plan, true);
   }
 
   static Scenario scenario() {
@@ -145,7 +134,7 @@ final class CallsStory extends Story {
     if (enqueues) {
       createQueuedJob();
     }
-    plan.at(at, "programs start beside the managers", this::on);
+    clients.begin(at);
     for (int i = 0; i < EPISODES; i++) {
       at = at.plus(BETWEEN_EPISODES);
       switch (chance.nextInt(enqueues ? 8 : 6)) {
@@ -160,7 +149,7 @@ final class CallsStory extends Story {
     for (int i = 0; i < 8; i++) {
       act(at.plusMillis(200L * i), any(MANAGERS), Action.CALL_IN_ORDER);
     }
-    plan.at(at.plusMinutes(1), "check the programs at rest", c -> on(c).finish());
+    clients.finish(at.plusMinutes(1));
   }
 
   /**
@@ -277,95 +266,6 @@ final class CallsStory extends Story {
   }
 
   private void act(Duration when, String manager, Action action) {
-    int number = ++numbers;
-    plan.at(
-        when, action + " " + number + " at " + manager, c -> on(c).act(manager, action, number));
-  }
-
-  /** Returns the client programs of the given swarm, and starts them on first use. */
-  @SuppressWarnings("ReferenceEquality") // A replay uses a new cluster object.
-  private Run on(SimulatedCluster cluster) {
-    if (run == null || run.cluster != cluster) {
-      run = new Run(cluster);
-      run.poll();
-    }
-    return run;
-  }
-
-  /**
-   * Runs the client programs in one simulated swarm. It starts a program when a manager starts, and
-   * closes the program when that manager stops.
-   */
-  private static final class Run {
-    private final SimulatedCluster cluster;
-    private final @Nullable SimulatedCallers callers;
-    private final Map<Forwarder, SimulatedCallers.Program> programs = new LinkedHashMap<>();
-    private boolean finished;
-
-    Run(SimulatedCluster cluster) {
-      this.cluster = cluster;
-      this.callers =
-          cluster.options().parts() instanceof SimulatedCallers.Factory factory
-              ? factory.callers(cluster.time(), cluster.supervision()::breach)
-              : null;
-      if (callers != null) {
-        SimulatedCallers checks = callers;
-        cluster
-            .supervision()
-            .onCommit(
-                commit -> {
-                  checks.committed(commit);
-                  checks.running(environments(cluster));
-                });
-      }
-    }
-
-    private static List<Map<String, String>> environments(SimulatedCluster cluster) {
-      return cluster.machines().stream()
-          .map(cluster::runtime)
-          .flatMap(runtime -> runtime.runningTasks().stream().map(runtime::env))
-          .toList();
-    }
-
-    void poll() {
-      if (!finished) {
-        followManagers();
-        cluster.users().schedule(POLL_INTERVAL, this::poll);
-      }
-    }
-
-    private void followManagers() {
-      Map<Forwarder, SimulatedCallers.Program> gone = new LinkedHashMap<>(programs);
-      for (String name : MANAGERS) {
-        SimulatedMachine machine = cluster.machine(name);
-        Forwarder forwarder = machine.forwarder;
-        if (callers != null
-            && forwarder != null
-            && machine.manager != null
-            && gone.remove(forwarder) == null) {
-          programs.put(
-              forwarder,
-              callers.start(machine.manager, forwarder, Objects.requireNonNull(machine.reads)));
-        }
-      }
-      gone.values().forEach(SimulatedCallers.Program::close);
-      programs.keySet().removeAll(gone.keySet());
-    }
-
-    void act(String manager, Action action, int number) {
-      SimulatedCallers.Program program = programs.get(cluster.machine(manager).forwarder);
-      if (program != null) {
-        program.act(action, number);
-      }
-    }
-
-    void finish() {
-      if (callers != null) {
-        callers.atRest(cluster.view());
-      }
-      finished = true;
-      programs.values().forEach(SimulatedCallers.Program::close);
-      programs.clear();
-    }
+    clients.act(when, manager, action);
   }
 }

@@ -72,6 +72,7 @@ public final class Scenarios {
             TransactionsStory.scenario(),
             CallsStory.scenario(),
             CallsStory.withQueue(),
+            QueueRepairsStory.scenario(),
             releases(),
             tenants(),
             ClockStory.during(workloads()),

@@ -137,6 +137,10 @@ class SimulatedContainer implements Container, TaskLease.Guarded, VolumeUser {
     return startedAt != null;
   }
 
+  boolean wasAskedToStop() {
+    return stopped != null;
+  }
+
   boolean isRunning() {
     return startedAt != null && exit == null && !runtime.isPoweredOff();
   }

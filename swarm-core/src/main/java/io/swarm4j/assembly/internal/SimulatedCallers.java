@@ -6,8 +6,10 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
 import io.swarm4j.write.internal.Forwarder;
 import io.swarm4j.write.internal.ReadBarrier;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
@@ -21,8 +23,20 @@ public interface SimulatedCallers {
   /** The name of a job that runs on a schedule. */
   String SCHEDULED_JOB = "tick";
 
-  /** The name of the fenced job for which the programs enqueue requests. */
+  /** The name of the job for which the programs enqueue requests. */
   String QUEUED_JOB = "mail";
+
+  /** The scope of {@link #QUEUED_JOB}, if the scenario creates that scope. */
+  String TENANT = "acme";
+
+  /** The optional parameter of the tenant's job. */
+  String NOTE = "note";
+
+  /** The correct constraint of the tenant's job. */
+  String CONSTRAINT = "node.role==worker";
+
+  /** The usual deadline of the tenant's job. */
+  Duration DEADLINE = Duration.ofSeconds(30);
 
   /**
    * Creates the simulated client programs. The programs use the public Java API, on which the core
@@ -80,7 +94,25 @@ public interface SimulatedCallers {
     POSTPONE_REQUEST,
     RETRY_REQUEST,
     /** Cancels the run of a request. */
-    CANCEL_ATTEMPT
+    CANCEL_ATTEMPT,
+    /** Gives the queued job a constraint that matches no node. */
+    MISTYPE_CONSTRAINT,
+    /** Gives the queued job a deadline that no attempt meets. */
+    SHORTEN_DEADLINE,
+    /** Removes {@link #NOTE} from the queued job, which blocks the requests that have it. */
+    DROP_NOTE,
+    CORRECT_JOB,
+    /** Enqueues a request with {@link #NOTE} and a key, which is due in a few seconds. */
+    ENQUEUE_WITH_NOTE,
+    /** Enqueues the key of {@link #ENQUEUE_WITH_NOTE} while that request is blocked. */
+    ENQUEUE_KEY_OF_NOTE,
+    /** Enqueues requests until the scope has no bytes left. */
+    FILL_QUEUE,
+    CALL_QUEUED_JOB,
+    /** Checks that the requests that cannot run show a problem. */
+    INSPECT_PROBLEMS,
+    /** Also checks that all other requests have ended. */
+    INSPECT_QUEUE
   }
 
   /**
@@ -109,6 +141,13 @@ public interface SimulatedCallers {
 
   /** Receives the environments of all tasks that the machines are running now. */
   void running(List<Map<String, String>> environments);
+
+  /**
+   * Receives each task that starts in a scenario without crashes.
+   *
+   * @param finished completes when the task has ended, with whether it had done its work
+   */
+  void started(Map<String, String> environment, CompletionStage<Boolean> finished);
 
   /**
    * Checks the invariants that must hold at the end of the scenario, when all faults have ended and

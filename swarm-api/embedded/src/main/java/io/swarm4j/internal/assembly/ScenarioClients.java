@@ -14,6 +14,7 @@ import io.swarm4j.internal.api.JobsApi;
 import io.swarm4j.internal.records.RecordsApi;
 import io.swarm4j.internal.records.TransactCall;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.Scope;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
@@ -85,6 +86,15 @@ public final class ScenarioClients implements SimulatedCallers {
   @Override
   public void running(List<Map<String, String>> environments) {
     requests.running(environments);
+  }
+
+  @Override
+  public void started(Map<String, String> environment, CompletionStage<Boolean> finished) {
+    String id = environment.get("id");
+    if (id != null && environment.containsKey("SWARM_JOB_KEY")) {
+      requests.began(id);
+      var unused = finished.thenAccept(done -> requests.ended(id, done));
+    }
   }
 
   @Override
@@ -177,14 +187,24 @@ public final class ScenarioClients implements SimulatedCallers {
                 id, records(hooked, CLAIM).putting(id, "name " + number / CLAIMS_PER_NAME).start());
         case WATCH -> watch();
         case CANCELLED_WRITE -> cancelWrite(id);
-        case ENQUEUE -> expect(id, requests.enqueue(host, id, null));
-        case ENQUEUE_FOR_LATER -> expect(id, requests.enqueueForLater(host, number));
-        case ENQUEUE_SHARED_KEY -> expect(id, requests.enqueue(host, id, "shared"));
-        case CANCEL_REQUEST -> expect(id, requests.cancel(host, number));
-        case POSTPONE_REQUEST -> expect(id, requests.postpone(host, number));
-        case RETRY_REQUEST -> expect(id, requests.retry(host));
-        case CANCEL_ATTEMPT -> expect(id, requests.cancelAttempt(host));
+        default -> expect(id, actOnQueue(action, number));
       }
+    }
+
+    private CompletionStage<?> actOnQueue(Action action, int number) {
+      String id = Integer.toString(number);
+      Scope tenant = host.known().scopeNamed(TENANT);
+      Host own = tenant == null ? host : host.in(tenant);
+      return switch (action) {
+        case ENQUEUE -> requests.enqueue(new JobsApi(own), id, Map.of(), null, null);
+        case ENQUEUE_FOR_LATER -> requests.enqueueForLater(own, number);
+        case ENQUEUE_SHARED_KEY -> requests.enqueue(new JobsApi(own), id, Map.of(), null, "shared");
+        case CANCEL_REQUEST -> requests.cancel(own, number);
+        case POSTPONE_REQUEST -> requests.postpone(own, number);
+        case RETRY_REQUEST -> requests.retry(own);
+        case CANCEL_ATTEMPT -> requests.cancelAttempt(own);
+        default -> new QueueRepairs(own, requests).act(action, id);
+      };
     }
 
     private void call(String id) {
