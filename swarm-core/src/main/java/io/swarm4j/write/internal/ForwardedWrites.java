@@ -99,7 +99,7 @@ public final class ForwardedWrites implements Reconciler {
    * nothing.
    */
   public Outcome apply(Transaction tx, Write received) {
-    Write request = Overwrites.rebase(received, tx);
+    Write request = BusyJob.rebase(Overwrites.rebase(received, tx), tx);
     long newest = tx.revision() - 1;
     StoredRecord receipt =
         request.hasReceipt() ? null : RequestReceipts.of(Scope.DEFAULT, request.number());

@@ -368,7 +368,10 @@ public final class Forwarder implements AutoCloseable {
         send(
             write(view, tx, changes, context.actor(), chance.nextLong())
                 .stating(value)
-                .reading(validated),
+                .reading(validated)
+                // A follower that may lag could have judged the request by runs that ended long
+                // ago.
+                .merging(mayLag ? List.of() : BusyJob.among(changes)),
             value);
       }
     }

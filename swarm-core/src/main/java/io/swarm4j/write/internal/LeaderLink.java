@@ -1,6 +1,7 @@
 package io.swarm4j.write.internal;
 
 import io.swarm4j.model.RecordId;
+import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.LogEntry;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,7 @@ public interface LeaderLink {
    *     list is empty if the follower runs version 0.4.0
    * @param overwrites the written records whose concurrent changes are no conflict, see {@link
    *     Overwrites}
+   * @param busyJobs the written jobs whose concurrent runs are no conflict
    */
   record Write(
       long base,
@@ -38,7 +40,8 @@ public interface LeaderLink {
       long number,
       @Nullable List<Premise> premises,
       List<ValidatedRead> reads,
-      List<RecordId> overwrites) {
+      List<RecordId> overwrites,
+      List<BusyJob> busyJobs) {
     public Write(
         long base,
         LogEntry changes,
@@ -46,7 +49,7 @@ public interface LeaderLink {
         long number,
         @Nullable List<Premise> premises,
         List<ValidatedRead> reads) {
-      this(base, changes, expected, number, premises, reads, List.of());
+      this(base, changes, expected, number, premises, reads, List.of(), List.of());
     }
 
     public Write(
@@ -59,7 +62,25 @@ public interface LeaderLink {
     }
 
     Write reading(List<ValidatedRead> validated) {
-      return new Write(base, changes, expected, number, premises, validated, overwrites);
+      return new Write(base, changes, expected, number, premises, validated, overwrites, busyJobs);
+    }
+
+    Write merging(List<BusyJob> jobs) {
+      return new Write(base, changes, expected, number, premises, reads, overwrites, jobs);
+    }
+
+    /** Returns a copy with objects, versions and premises that fit the leader's state. */
+    Write rebased(List<StoreObject> puts, List<Long> versions, @Nullable List<Premise> remaining) {
+      LogEntry entry =
+          new LogEntry(
+              changes.term(),
+              changes.revision(),
+              changes.at(),
+              puts,
+              changes.deletes(),
+              changes.requests(),
+              changes.authors());
+      return new Write(base, entry, versions, number, remaining, reads, overwrites, busyJobs);
     }
 
     public Write(long base, LogEntry changes, List<Long> expected, long number) {
@@ -74,7 +95,14 @@ public interface LeaderLink {
     Write stating(@Nullable Object result) {
       return result instanceof Premise.Stated stated
           ? new Write(
-              base, changes, expected, number, stated.premises(), reads, stated.overwrites())
+              base,
+              changes,
+              expected,
+              number,
+              stated.premises(),
+              reads,
+              stated.overwrites(),
+              busyJobs)
           : this;
     }
 

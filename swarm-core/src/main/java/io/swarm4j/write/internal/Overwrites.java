@@ -42,20 +42,10 @@ final class Overwrites {
         }
       }
     }
-    return new Write(
-        write.base(),
-        new LogEntry(
-            entry.term(),
-            entry.revision(),
-            entry.at(),
-            puts,
-            entry.deletes(),
-            entry.requests(),
-            entry.authors()),
+    return write.rebased(
+        puts,
         expected,
-        write.number(),
-        write.premises().stream().filter(each -> !rebased.contains(each.key())).toList(),
-        write.reads());
+        write.premises().stream().filter(each -> !rebased.contains(each.key())).toList());
   }
 
   private static boolean hasOwner(@Nullable StoredRecord record) {

@@ -1,10 +1,12 @@
 package io.swarm4j.write.internal;
 
 import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +107,18 @@ public record Premise(Key key, long version) {
       }
       return new Premise(this, hash);
     }
+  }
+
+  /**
+   * Checks whether this premise names a job that {@code tx} has written. The leader checks the
+   * version of a written object anyway, and can then disregard the runs of a {@link BusyJob}.
+   */
+  public boolean isOfJobWrittenIn(Transaction tx) {
+    return key.type == Type.SERVICE
+        && key.find(tx) instanceof Service service
+        && service.job() != null
+        && version != 0
+        && service.meta().version() != version;
   }
 
   /** Returns the first read whose data has changed in {@code state}, or null if there is none. */

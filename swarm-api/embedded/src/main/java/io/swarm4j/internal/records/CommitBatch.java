@@ -104,7 +104,10 @@ final class CommitBatch {
       commit.writes().dependencies().forEach(targets::remove);
     }
     return new Outcome(
-        tx.revision(), revisions, premises, conflicts == 0 ? List.of() : records(targets));
+        tx.revision(),
+        revisions,
+        premises.stream().filter(each -> !each.isOfJobWrittenIn(tx)).toList(),
+        conflicts == 0 ? List.of() : records(targets));
   }
 
   private static List<RecordId> records(Set<Premise.Key> keys) {

@@ -292,6 +292,7 @@ final class Draft {
     }
     Ids ids = new Ids(Chance.seeded(seed));
     steps.forEach(step -> step.run(tx, ids, pins));
+    premises.removeIf(each -> !reads.containsKey(each.key()) && each.isOfJobWrittenIn(tx));
     return premises;
   }
 

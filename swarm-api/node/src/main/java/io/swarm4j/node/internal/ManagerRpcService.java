@@ -110,7 +110,8 @@ public record ManagerRpcService(
             request.number(),
             request.premises(),
             Objects.requireNonNullElse(request.reads(), List.of()),
-            Objects.requireNonNullElse(request.overwrites(), List.of()));
+            Objects.requireNonNullElse(request.overwrites(), List.of()),
+            Objects.requireNonNullElse(request.busyJobs(), List.of()));
     group.expediteCommitsTo(AuthInterceptor.CALLER.get().node());
     return early
         .decided()

@@ -25,7 +25,8 @@ public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
             write.number(),
             write.premises(),
             write.reads(),
-            write.overwrites());
+            write.overwrites(),
+            write.busyJobs());
     CompletionStage<WriteOutcome> call = calls.write(request, limit);
     CompletableFuture<LeaderLink.Outcome> answer = new CompletableFuture<>();
     call.whenComplete(

@@ -24,6 +24,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.internal.StateDigest;
+import io.swarm4j.write.internal.BusyJob;
 import io.swarm4j.write.internal.Premise;
 import io.swarm4j.write.internal.ValidatedRead;
 import io.swarm4j.write.internal.WriteRefusal;
@@ -385,6 +386,9 @@ public final class NodeProtocol {
    *     ignores them
    * @param overwrites the records that the request sets without having read them. A leader with an
    *     earlier version ignores them, and refuses the write if such a record has changed
+   * @param busyJobs the written jobs whose concurrent runs are no conflict. A leader with an
+   *     earlier version ignores them, and refuses the write if such a job has started or ended a
+   *     run
    */
   public record WriteRequest(
       long base,
@@ -393,7 +397,8 @@ public final class NodeProtocol {
       long number,
       @SinceLevel(3) @Nullable List<Premise> premises,
       @SinceLevel(5) @Nullable List<ValidatedRead> reads,
-      @SinceLevel(10) @Nullable List<RecordId> overwrites) {}
+      @SinceLevel(10) @Nullable List<RecordId> overwrites,
+      @SinceLevel(11) @Nullable List<BusyJob> busyJobs) {}
 
   /**
    * The leader's response to a {@link WriteRequest}, with which a follower has forwarded the

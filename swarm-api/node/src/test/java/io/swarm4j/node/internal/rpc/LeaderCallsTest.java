@@ -128,6 +128,7 @@ class LeaderCallsTest {
             1,
             null,
             null,
+            null,
             null);
 
     CompletableFuture<?> write =

@@ -202,7 +202,7 @@ class WriteStreamTest {
     List<Authored> padding = List.of(new Authored("x".repeat(bytes), List.of()));
     LogEntry entry = new LogEntry(0, 1, time.now(), List.of(), List.of(), List.of(), padding);
     return stream.send(
-        new WriteRequest(0, entry, List.of(), number, null, null, null),
+        new WriteRequest(0, entry, List.of(), number, null, null, null, null),
         MonotonicTime.now(loop).plus(LIMIT.multipliedBy(2)));
   }
 

@@ -225,6 +225,7 @@ class WrongPeerTest {
             1,
             null,
             null,
+            null,
             null);
 
     assertThat(refusalOf(write, follower).leader()).isEqualTo(leader.address());
