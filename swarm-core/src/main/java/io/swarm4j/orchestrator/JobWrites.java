@@ -150,21 +150,24 @@ public final class JobWrites {
   private static List<JobRun> kept(Transaction tx, Service service, List<JobRun> runs) {
     JobPolicy policy = service.spec().effectiveJob();
     int limit = policy.keepRuns();
-    Set<JobRun> endedLast = policy.concurrentRuns() > 1 ? endedLast(runs, policy) : null;
+    Set<Integer> endedLast = policy.concurrentRuns() > 1 ? endedLast(runs, policy) : null;
     JobRun unqueued =
         JobVariables.isEnqueued(runs.get(0)) ? JobVariables.lastUnqueuedRun(runs) : null;
     long enqueuedBytes = 0;
     List<JobRun> kept = new ArrayList<>();
     Set<Integer> forgotten = new HashSet<>();
     for (JobRun run : runs) {
-      boolean recent = endedLast == null ? kept.size() < limit : endedLast.contains(run);
+      boolean recent =
+          endedLast == null
+              ? kept.size() < limit
+              : endedLast.contains(run.iteration()) && run.state() != JobRun.State.SKIPPED;
       if (recent && !run.isActive() && JobVariables.isEnqueued(run)) {
         enqueuedBytes += Footprint.ofValue(run.parameters());
         recent = enqueuedBytes <= MAX_ENQUEUED_HISTORY_BYTES;
       }
       if (run.isActive()
           || recent
-          || run.equals(unqueued)
+          || (unqueued != null && isSame(run, unqueued))
           || RequestTable.attemptedBy(tx, service, run) != null
           || StorageClaims.dependOn(tx, service, run)) {
         kept.add(run);
@@ -183,20 +186,26 @@ public final class JobWrites {
   }
 
   /**
-   * Returns the most recently finished runs of a job that allows concurrent runs, so that they stay
-   * in the job's history. The number of runs is limited to the larger of the policy's {@code
-   * keepRuns} and {@code concurrentRuns}.
+   * Returns the numbers of the most recently finished runs of a job that allows concurrent runs, so
+   * that they stay in the job's history. The number of runs is limited to the larger of the
+   * policy's {@code keepRuns} and {@code concurrentRuns}.
    *
    * <p>The runs are selected by end time rather than start time. A caller can therefore see the
    * result of a long run, however many short runs started after it.
    */
-  private static Set<JobRun> endedLast(List<JobRun> runs, JobPolicy policy) {
+  private static Set<Integer> endedLast(List<JobRun> runs, JobPolicy policy) {
     return runs.stream()
         .filter(run -> run.endedAt() != null)
         .sorted(
             Comparator.comparing((JobRun run) -> Objects.requireNonNull(run.endedAt())).reversed())
         .limit(Math.max(policy.keepRuns(), policy.concurrentRuns()))
+        .map(JobRun::iteration)
         .collect(Collectors.toSet());
+  }
+
+  /** Compares a run with one that has started. A skipped run has the number of its predecessor. */
+  private static boolean isSame(JobRun run, JobRun started) {
+    return run.iteration() == started.iteration() && run.state() != JobRun.State.SKIPPED;
   }
 
   /** Records in the job's history that a scheduled run was skipped. */
@@ -234,7 +243,7 @@ public final class JobWrites {
             "running",
             run.parameters());
     List<JobRun> runs =
-        status.runs().stream().map(each -> each.equals(run) ? again : each).toList();
+        status.runs().stream().map(each -> isSame(each, run) ? again : each).toList();
     return tx.put(service.withJob(status.withRuns(runs)));
   }
 
@@ -253,7 +262,7 @@ public final class JobWrites {
     JobStatus status = status(tx, service);
     List<JobRun> runs =
         status.runs().stream()
-            .map(each -> each.equals(run) ? run.ended(how, tx.now(), why) : each)
+            .map(each -> isSame(each, run) ? run.ended(how, tx.now(), why) : each)
             .toList();
     return tx.put(service.withJob(status.withRuns(runs)));
   }

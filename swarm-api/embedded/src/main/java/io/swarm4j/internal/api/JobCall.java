@@ -80,6 +80,7 @@ final class JobCall {
   private volatile Submission submission;
   private @Nullable AutoCloseable watch;
   private boolean changedMeanwhile;
+  private volatile boolean wasDropped;
   private long seen;
   private volatile int iteration;
   private String obstacle = "no leader has answered";
@@ -253,10 +254,6 @@ final class JobCall {
   /**
    * Starts a run of the job, or adds this request to the job's queue if the run must wait.
    *
-   * <p>A manager that is not the leader always uses the queue, provided that the swarm supports
-   * queues. The runs of a busy job change the state so often that such a manager's copy is usually
-   * stale.
-   *
    * @return the reason why the run can be neither started nor queued yet, or an empty string on
    *     success
    */
@@ -278,8 +275,18 @@ final class JobCall {
     return "";
   }
 
+  /**
+   * Checks whether a call that need not wait starts its run without a ticket.
+   *
+   * <p>A call normally writes a ticket, which leaves the job's service alone. Many calls can
+   * therefore share a commit, and a follower's call does not conflict with other runs. There are
+   * two exceptions on the leader. A tenant's quota must count the runs of the earlier calls, and a
+   * call whose ticket was dropped must fail with the reason.
+   */
   private boolean startsDirectly(Service present) {
-    return host.state().isLeading() && !CallQueue.hasEnqueuedRuns(present);
+    return (wasDropped || !present.scope().isEmpty())
+        && host.state().isLeading()
+        && !CallQueue.hasEnqueuedRuns(present);
   }
 
   private void answered(
@@ -374,6 +381,7 @@ final class JobCall {
       // commit has contained its run, so the leader must have dropped it from the job's queue.
     } else if (accepted) {
       current.step = Step.ACCEPTED;
+      wasDropped = true;
       submission = new Submission();
       obstacle = "the leader has removed the call from the job's queue; its log may say why";
       loop.schedule(RETRY, this::request);
