@@ -81,6 +81,7 @@ public final class LaggingFollower implements AutoCloseable {
 
   public final Swarm leader;
   public final Swarm follower;
+  public final Host followerHost;
 
   private final Time time;
   private final List<Admission> hooks;
@@ -119,7 +120,7 @@ public final class LaggingFollower implements AutoCloseable {
     following = manager("follower", new FollowerLog());
     leaderHost = host(leading);
     leader = Swarm.on(leaderHost);
-    Host followerHost = host(following);
+    followerHost = host(following);
     follower = Swarm.on(followerHost);
     CompletableFuture<Void> leads = new CompletableFuture<>();
     leading.onLeading(() -> leads.complete(null));

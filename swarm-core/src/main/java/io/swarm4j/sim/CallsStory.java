@@ -34,6 +34,7 @@ final class CallsStory extends Story {
   static final List<Action> OF_QUEUES =
       List.of(
           Action.ENQUEUE,
+          Action.ENQUEUE_FROM_THREADS,
           Action.ENQUEUE_FOR_LATER,
           Action.ENQUEUE_SHARED_KEY,
           Action.CANCEL_REQUEST,

@@ -86,6 +86,8 @@ public interface SimulatedCallers {
      */
     CANCELLED_WRITE,
     ENQUEUE,
+    /** Enqueues several requests at once, so that they share a write. */
+    ENQUEUE_FROM_THREADS,
     /** Enqueues a request with a due time and a key of its own. */
     ENQUEUE_FOR_LATER,
     /** Enqueues a request with a key that all programs use. */

@@ -126,7 +126,12 @@ public record JobsApi(Host host) implements Jobs {
   @Override
   public Optional<String> enqueue(
       String job, Map<String, String> parameters, @Nullable Instant due, @Nullable String key) {
-    Enqueuing call = new Enqueuing(host, new NewRequest(host, job, parameters, due, key));
+    NewRequest request = new NewRequest(host, job, parameters, due, key);
+    UpdateCall.refuseBlocking();
+    if (host.join(host.commitOrder().sharedEnqueues().store(host, request))) {
+      return Optional.of(request.id());
+    }
+    Enqueuing call = new Enqueuing(host, request);
     call.transaction.join();
     return call.id;
   }

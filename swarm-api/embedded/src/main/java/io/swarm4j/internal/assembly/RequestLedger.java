@@ -8,6 +8,7 @@ import io.swarm4j.Jobs;
 import io.swarm4j.assembly.internal.SimulatedCallers;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.api.JobsApi;
+import io.swarm4j.internal.queue.NewRequest;
 import io.swarm4j.internal.queue.QueueReport;
 import io.swarm4j.internal.queue.RequestWrites;
 import io.swarm4j.model.JobRun;
@@ -112,6 +113,15 @@ public final class RequestLedger {
     }
     return jobs.enqueueAsync(QUEUED_JOB, parameters, due, key)
         .thenApply(added -> answered(id, added));
+  }
+
+  /** Enqueues a request as a blocking call does, which may share its write with other calls. */
+  CompletionStage<?> enqueueShared(Host host, String id) {
+    NewRequest request = new NewRequest(host, QUEUED_JOB, Map.of("id", id), null, null);
+    return host.commitOrder()
+        .sharedEnqueues()
+        .store(host, request)
+        .thenAccept(stored -> answered(id, Optional.of(request.id()).filter(any -> stored)));
   }
 
   private synchronized boolean answered(String id, Optional<String> added) {

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The simulated client programs of the simulator's {@code calls} scenario. They use the Java API on
@@ -197,6 +198,11 @@ public final class ScenarioClients implements SimulatedCallers {
       Host own = tenant == null ? host : host.in(tenant);
       return switch (action) {
         case ENQUEUE -> requests.enqueue(new JobsApi(own), id, Map.of(), null, null);
+        case ENQUEUE_FROM_THREADS ->
+            CompletableFuture.allOf(
+                Stream.of("a", "b", "c")
+                    .map(thread -> requests.enqueueShared(own, id + thread).toCompletableFuture())
+                    .toArray(CompletableFuture[]::new));
         case ENQUEUE_FOR_LATER -> requests.enqueueForLater(own, number);
         case ENQUEUE_SHARED_KEY -> requests.enqueue(new JobsApi(own), id, Map.of(), null, "shared");
         case CANCEL_REQUEST -> requests.cancel(own, number);

@@ -124,6 +124,14 @@ public final class NewRequest {
         Premise.Type.RECORD, scope, RequestTable.kindOf(job), QueuedRequest.nameForKey(key));
   }
 
+  /**
+   * Checks whether the request's job exists and accepts its parameters, as far as a state knows.
+   */
+  public boolean fitsItsJob(State state) {
+    Service present = state.serviceNamed(job);
+    return present != null && CallArguments.faults(state, present, arguments).isEmpty();
+  }
+
   /** Checks whether the request's key is free, or belongs to a request that is blocked. */
   public boolean getsKey(State scope) {
     StoredRecord holder = (StoredRecord) target(scope.confinedTo()).find(scope);

@@ -17,10 +17,15 @@ public final class RequestIds {
 
   /** Returns a random id, which does not repeat when a backup is restored. */
   synchronized RecordId nextId() {
+    return new RecordId(nextRandom(), nextRandom());
+  }
+
+  /** Returns a random number, such as that of a receipt. */
+  public synchronized long nextRandom() {
     if (chance == null) {
       chance = time.newChance();
     }
-    return new RecordId(chance.nextLong(), chance.nextLong());
+    return chance.nextLong();
   }
 
   synchronized long nextSequence() {

@@ -36,6 +36,7 @@ public final class CommitOrder {
   private record Caller(Thread thread, @Nullable ScopeId scope, String actor) {}
 
   private final Map<Caller, Lane> lanes = new HashMap<>();
+  private final SharedEnqueues sharedEnqueues = new SharedEnqueues();
   private final Loop timers;
   private final Executor results;
 
@@ -64,6 +65,16 @@ public final class CommitOrder {
     Place place = new Place(lane);
     lane.places.add(place);
     return place;
+  }
+
+  /** Returns the batches of the blocking enqueues, which have no order among their threads. */
+  public SharedEnqueues sharedEnqueues() {
+    return sharedEnqueues;
+  }
+
+  /** Checks whether the current thread has pending transactions that its next call must follow. */
+  synchronized boolean hasLane(@Nullable ScopeId scope, String actor) {
+    return lanes.containsKey(new Caller(Thread.currentThread(), scope, actor));
   }
 
   /** The position of one call in its lane. */

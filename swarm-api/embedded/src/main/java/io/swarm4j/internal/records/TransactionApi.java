@@ -393,7 +393,7 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
    *
    * @param id the expected id of the scope, or null to accept any scope with that name
    */
-  private static void requireLive(State state, String name, @Nullable ScopeId id) {
+  static void requireLive(State state, String name, @Nullable ScopeId id) {
     if (!name.isEmpty()) {
       Scope scope = state.scopeNamed(name);
       if (scope == null || scope.isRemoved() || (id != null && !id.equals(scope.id()))) {
