@@ -22,6 +22,7 @@ enum Benchmark {
   READ(ReadBench::run, Program.ETCD),
   CLUSTER(ClusterBench::run, Program.ETCD, Program.KILL),
   QUEUE(QueueBench::run, Program.POSTGRESQL),
+  LONG_QUEUE(QueueBench::longQueue),
   SNAPSHOT(SnapshotBench::run),
   FAILOVER(FailoverBench::run),
   HANDOVER(HandoverBench::run),
@@ -68,6 +69,7 @@ enum Benchmark {
     return this == DOCKER
         || this == CLUSTER
         || this == QUEUE
+        || this == LONG_QUEUE
         || this == NODE
         || this == FOOTPRINT
         || this == FAILOVER

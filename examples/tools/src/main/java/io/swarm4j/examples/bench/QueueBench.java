@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.DoubleSupplier;
@@ -42,16 +43,26 @@ final class QueueBench implements AutoCloseable {
         try (QueueBench cluster = new QueueBench(extent)) {
           cluster.start(size);
           all.addAll(cluster.throughput(peer));
-          all.addAll(size == 1 ? cluster.longQueue() : List.of(cluster.punctuality()));
+          all.add(size == 1 ? cluster.calls() : cluster.punctuality());
         }
       }
     } catch (IOException | SQLException failed) {
       throw new IllegalStateException("PostgreSQL is not usable", failed);
+    }
+    return all;
+  }
+
+  /** Measures what a long history of jobs and a long queue cost one member. */
+  static List<Measurement> longQueue(Extent extent) {
+    try (QueueBench cluster = new QueueBench(extent)) {
+      cluster.start(1);
+      List<Measurement> all = new ArrayList<>(List.of(cluster.heapAfterJobs()));
+      all.addAll(cluster.fullQueue());
+      return all;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("the benchmark was interrupted", interrupted);
     }
-    return all;
   }
 
   private void start(int size) {
@@ -118,6 +129,30 @@ final class QueueBench implements AutoCloseable {
     return new Measurement(name, unit, samples, false, target, "");
   }
 
+  private Measurement calls() {
+    int count = extent.of(10_000, 20);
+    IntConsumer work = calls -> members.get(0).ask("call " + calls).join();
+    work.accept(count);
+    double[] samples = new double[extent.samples()];
+    Arrays.setAll(samples, i -> Sample.of(count, work, this::cpuMillis).cpuMillis());
+    return cost("calls, 1 member, CPU", "ms per call", 1.6, samples);
+  }
+
+  private Measurement heapAfterJobs() {
+    int few = extent.of(20_000, 20);
+    Measurement early = heapAfter(few);
+    return heapAfter(9 * few).comparedWith("20,000 jobs", early);
+  }
+
+  private Measurement heapAfter(int furtherJobs) {
+    // The jobs come in rounds, so that the queue itself stays short.
+    for (int done = 0; done < furtherJobs; done += 10_000) {
+      work(Math.min(10_000, furtherJobs - done));
+    }
+    double megabytes = Long.parseLong(members.get(0).get("heap")) / 1e6;
+    return cost("queue, heap after 200,000 jobs", "MB", Measurement.NO_TARGET, megabytes);
+  }
+
   private Measurement punctuality() {
     double[] delays = new double[extent.of(25, 1)];
     for (int i = 0; i < delays.length; i++) {
@@ -131,7 +166,7 @@ final class QueueBench implements AutoCloseable {
   }
 
   /** Compares a queue that is nearly full of tomorrow's requests with one that holds 100. */
-  private List<Measurement> longQueue() throws InterruptedException {
+  private List<Measurement> fullQueue() throws InterruptedException {
     BenchProcess member = members.get(0);
     int added = extent.of(97_900, 100);
     member.get("fill 100");

@@ -64,6 +64,11 @@ final class QueueMember {
                   fromClients(
                       Integer.parseInt(words[1]),
                       () -> node.swarm().jobs().enqueue(JOB, Map.of())));
+      case "call" -> {
+        fromClients(
+            Integer.parseInt(words[1]), () -> node.swarm().jobs().call(JOB, Map.of(), TIMEOUT));
+        yield "";
+      }
       case "due" -> {
         Instant due = Instant.now().plusMillis(200);
         workOff(() -> node.swarm().jobs().enqueue(JOB, Map.of(), due, null));
