@@ -62,6 +62,23 @@ class WorkerRequestsTest {
     return all.get(0);
   }
 
+  @Test
+  void aRunThatEndsAtOnceCostsFewerCommitsThanOneThatIsSeenRunning() {
+    long ofLongRun = commitsOfRunThatTakes(Duration.ofSeconds(1));
+    sim.close();
+
+    assertThat(commitsOfRunThatTakes(Duration.ofMillis(10))).isLessThan(ofLongRun);
+  }
+
+  private long commitsOfRunThatTakes(Duration time) {
+    start(charge(), SimulatedImage.exits(time, 0));
+    long before = swarm.view().revision();
+    swarm.jobs().enqueue("charge", FIVE);
+    sim.pass(MINUTE);
+    assertThat(swarm.jobs().requests("charge", null, null, 10)).isEmpty();
+    return swarm.view().revision() - before;
+  }
+
   enum Loss {
     RESTART,
     POWER_FAILURE,

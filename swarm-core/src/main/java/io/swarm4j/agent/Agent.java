@@ -16,6 +16,7 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.BrokenNotice;
 import io.swarm4j.model.internal.RestartNotice;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
@@ -588,7 +589,9 @@ public final class Agent implements AutoCloseable {
     if (runs.containsKey(run.id())) {
       // Reports a task only after the leader has assigned it. A container that the agent found
       // running after a restart has no assignment at first.
-      if (run.isAssigned()) {
+      if (run.isOfJob() && !run.isOver() && WorkerLabels.isWorker(run.assignment().service())) {
+        reporter.addProgress(run.id(), run.status());
+      } else if (run.isAssigned()) {
         reporter.add(run.id(), run.status());
       }
       listener.changed(run.id(), run.status());

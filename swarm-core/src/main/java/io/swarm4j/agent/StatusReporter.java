@@ -9,6 +9,7 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.store.internal.EntrySize;
 import io.swarm4j.time.Loop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,11 +32,15 @@ final class StatusReporter {
    */
   private static final int FULL_BYTES = 1 << 20;
 
+  /** How long a status that is added with {@link #addProgress} may wait for its report. */
+  private static final Duration PROGRESS_DELAY = Duration.ofMillis(20);
+
   private final Loop loop;
   private final ManagerConnection connection;
   private final NodeMeter meter;
   private final BiConsumer<TaskId, TaskStatus> onAcknowledged;
   private final Map<TaskId, TaskStatus> unreported = new LinkedHashMap<>();
+  private final Map<TaskId, TaskStatus> progress = new LinkedHashMap<>();
   private final List<Sample> unreportedUsage = new ArrayList<>();
   private @Nullable NodeDescription unreportedDescription;
   private ToManager.@Nullable Report unacknowledged;
@@ -55,7 +60,28 @@ final class StatusReporter {
   }
 
   void add(TaskId task, TaskStatus status) {
+    progress.remove(task);
     unreported.put(task, Redactor.cut(status));
+  }
+
+  /**
+   * Adds a status after a short delay, unless the task gets another status through {@link #add}
+   * first. A task that ends within the delay then costs the leader one commit instead of two.
+   */
+  void addProgress(TaskId task, TaskStatus status) {
+    if (unreported.containsKey(task)) {
+      add(task, status);
+    } else if (progress.put(task, status) == null) {
+      loop.schedule(PROGRESS_DELAY, () -> releaseProgress(task));
+    }
+  }
+
+  private void releaseProgress(TaskId task) {
+    TaskStatus status = progress.get(task);
+    if (status != null) {
+      add(task, status);
+      scheduleReport();
+    }
   }
 
   /**
@@ -74,10 +100,12 @@ final class StatusReporter {
    * whether there was one.
    */
   boolean forget(TaskId task) {
-    return unreported.remove(task) != null;
+    boolean hadProgress = progress.remove(task) != null;
+    return unreported.remove(task) != null || hadProgress;
   }
 
   void forgetAll() {
+    progress.clear();
     unreported.clear();
   }
 
