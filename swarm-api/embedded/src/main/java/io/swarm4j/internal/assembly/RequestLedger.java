@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -246,6 +247,28 @@ public final class RequestLedger {
         runEndedEarly(id, run, after.spec().effectiveJob().deadline());
       }
     }
+    Instant leadersTime = after.meta().updatedAt();
+    if (after.job().runs().stream().anyMatch(run -> endedAfter(run, leadersTime))) {
+      before.job().active().stream()
+          .filter(JobVariables::isEnqueued)
+          .filter(run -> Objects.requireNonNull(after.job()).run(run.iteration()) == null)
+          .forEach(run -> leftHistoryAtOnce(run, ofJob(commit.after())));
+    }
+  }
+
+  private static boolean endedAfter(JobRun run, Instant time) {
+    return run.endedAt() != null && run.endedAt().isAfter(time);
+  }
+
+  /**
+   * Records the end of a run that the same commit has removed from the job's history. That happens
+   * after the clock was set back, because the history keeps the runs with the latest end times.
+   */
+  private void leftHistoryAtOnce(JobRun run, State state) {
+    String id = String.valueOf(run.parameters().get("id"));
+    if (list(state, null, 1_000).stream().noneMatch(it -> id.equals(it.parameters().get("id")))) {
+      require(ended.add(id), ONCE, id, "completes after its end");
+    }
   }
 
   private void runEndedEarly(String id, JobRun run, @Nullable Duration deadline) {
@@ -317,10 +340,16 @@ public final class RequestLedger {
     open.removeAll(finished);
     maybeCancelled.forEach(open::remove);
     if (!open.isEmpty()) {
-      list(ofJob(view), JobRequest.State.FAILED, 1_000)
-          .forEach(failed -> open.remove(failed.parameters().get("id")));
+      list(ofJob(view), null, 1_000).stream()
+          .filter(request -> request.state() == JobRequest.State.FAILED || awaitsRetry(request))
+          .forEach(request -> open.remove(request.parameters().get("id")));
     }
     open.forEach(id -> breach.accept(KEPT, "request " + id + " has neither ended nor failed"));
+  }
+
+  /** Checks whether a retry is not due yet, as after a failure on a clock that was far ahead. */
+  private boolean awaitsRetry(JobRequest request) {
+    return request.failures() > 0 && request.due().isAfter(time.now());
   }
 
   private void require(boolean holds, String invariant, String id, String otherwise) {
