@@ -7,6 +7,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.State;
+import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.VolumeHomes;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public final class LocalData {
 
   /** Checks whether the tasks of a spec mount a volume whose data stays on their node. */
   public static boolean isKept(ServiceSpec spec) {
-    return VolumeHomes.hasLocalData(spec);
+    return DataPolicies.hasLocalData(spec);
   }
 
   /**

@@ -18,7 +18,7 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.volume.internal.VolumeHomes;
+import io.swarm4j.volume.internal.DataPolicies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -470,7 +470,7 @@ final class Rollout {
     NodeId homeId = LocalData.isKept(present.spec()) ? LocalData.home(tx, service, slot) : null;
     Node home = homeId == null ? null : tx.node(homeId);
     if (home != null
-        && VolumeHomes.isExpectedBack(home)
+        && DataPolicies.isExpectedBack(home)
         && restarts.placements().allows(present.spec(), home)) {
       return false;
     }

@@ -17,6 +17,8 @@ import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.VolumeIndex;
+import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.JoinOrder;
 import io.swarm4j.volume.internal.LabelledVolumes;
 import io.swarm4j.volume.internal.PendingDeletions;
@@ -80,7 +82,7 @@ final class VolumeKeeper implements Reconciler {
     VolumeCopies.tidy(tx);
     VolumeCopies.followPolicies(tx, tx.volumes());
     for (Service service : tx.services()) {
-      if (VolumeHomes.hasLocalDataInAnySpec(service)) {
+      if (DataPolicies.hasLocalDataInAnySpec(service)) {
         services.add(service.id());
         tx.tasksOf(service.id()).forEach(this::noteWaiting);
         if (VolumeCatalog.isStored(tx)) {
@@ -105,20 +107,12 @@ final class VolumeKeeper implements Reconciler {
         if (change.after() == null) {
           services.remove(service.id());
           StopgapSlots.forget(tx, service.id());
-        } else if (VolumeHomes.hasLocalDataInAnySpec(service)) {
+        } else if (DataPolicies.hasLocalDataInAnySpec(service)) {
           services.add(service.id());
           homesChanged = true;
           if (!(change.before() instanceof Service before)
               || before.specVersion() != service.specVersion()) {
-            VolumeCopies.followPolicies(
-                tx,
-                tx.in(service.scope()).volumes().stream()
-                    .filter(
-                        volume ->
-                            volume.claims().stream()
-                                .anyMatch(
-                                    claim -> claim.service().equalsIgnoreCase(service.name())))
-                    .toList());
+            VolumeCopies.followPolicies(tx, VolumeIndex.claimedBy(tx, service));
           }
         }
       } else if (change.before() instanceof Cluster before) {
@@ -260,7 +254,7 @@ final class VolumeKeeper implements Reconciler {
       return;
     }
     NodeId home = VolumeHomes.requiredHome(tx, task);
-    if (Objects.equals(home, task.nodeId()) || !VolumeHomes.hasLocalData(tx.specOf(task))) {
+    if (Objects.equals(home, task.nodeId()) || !DataPolicies.hasLocalData(tx.specOf(task))) {
       return;
     }
     if (task.nodeId() == null) {

@@ -15,7 +15,7 @@ import io.swarm4j.orchestrator.Updater;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.VolumeHomes;
+import io.swarm4j.volume.internal.DataPolicies;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,7 +64,7 @@ final class RestartInvariants {
   private void starting(String machine, SimulatedContainer container) {
     ServiceSpec spec = container.context().service();
     Task task = container.context().task();
-    if (!VolumeHomes.hasLocalData(spec)) {
+    if (!DataPolicies.hasLocalData(spec)) {
       return;
     }
     boolean startsFirst = spec.effectiveUpdate().order() == UpdateOrder.START_FIRST;

@@ -12,11 +12,11 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
+import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.SharedStorage;
 import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeCopies;
-import io.swarm4j.volume.internal.VolumeHomes;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -72,7 +72,7 @@ final class SlotsReturnToTheirData implements Invariant {
       }
     }
     for (Change change : commit.changes()) {
-      if (change.after() instanceof Task task && VolumeHomes.hasLocalData(state.specOf(task))) {
+      if (change.after() instanceof Task task && DataPolicies.hasLocalData(state.specOf(task))) {
         if (isPlaced(task) && !isPlaced((Task) change.before())) {
           placed(commit, task, breach);
         } else if (runsAlone(state, task)) {

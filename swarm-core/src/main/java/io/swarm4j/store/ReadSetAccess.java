@@ -1,6 +1,7 @@
 package io.swarm4j.store;
 
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.store.internal.RequestTable;
 import io.swarm4j.store.internal.StoredKind;
@@ -33,5 +34,17 @@ final class ReadSetAccess implements ReadSet.Access {
   @Override
   public RequestTable requests(State state, String scope) {
     return ((StateReader) state).objectTables().records().requestsOf(scope);
+  }
+
+  @Override
+  public List<Volume> volumesNamed(State state, String name) {
+    StateReader reader = (StateReader) state;
+    return reader.volumes(new VolumeTable.Named(reader.rule().scope(), name));
+  }
+
+  @Override
+  public List<Volume> volumesOf(State state, String service) {
+    StateReader reader = (StateReader) state;
+    return reader.volumes(new VolumeTable.OfService(reader.rule().scope(), service));
   }
 }

@@ -245,8 +245,12 @@ abstract class StateReader implements State {
 
   @Override
   public List<Volume> volumesClaimed(String source, SlotKey slot) {
+    return volumes(new VolumeTable.OfSlot(rule().scope(), source, slot));
+  }
+
+  final List<Volume> volumes(VolumeTable.Key key) {
     noteAll(StoredKind.VOLUME);
-    return objectTables().volumes().claimed(rule().scope(), source, slot);
+    return objectTables().volumes().find(key);
   }
 
   @Override

@@ -6,27 +6,37 @@ import io.swarm4j.model.VolumeId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable table of the volumes in one version of the swarm's state. It also indexes the
- * volumes by the replica slots that keep their data in them.
+ * volumes by their names, and by the slots and the services that keep their data in them.
  *
- * @param byClaim the ids of the volumes that a slot uses, in ascending order. The key consists of
- *     the scope, the volume name that the slot's tasks request, and the slot
+ * @param byKey the ids of the volumes for each key, in ascending order
  */
-record VolumeTable(
-    PersistentMap<VolumeId, Volume> byId, PersistentMap<Key, List<VolumeId>> byClaim) {
+record VolumeTable(PersistentMap<VolumeId, Volume> byId, PersistentMap<Key, List<VolumeId>> byKey) {
   static final VolumeTable EMPTY = new VolumeTable(PersistentMap.empty(), PersistentMap.empty());
 
-  record Key(String scope, String source, SlotKey slot) {}
+  sealed interface Key {}
 
-  List<Volume> claimed(String scope, String source, SlotKey slot) {
-    return ids(byClaim, new Key(scope, source, slot)).stream()
-        .map(id -> Objects.requireNonNull(byId.get(id)))
-        .toList();
+  /** Selects the volumes that a slot has claimed under the name that its tasks request. */
+  record OfSlot(String scope, String source, SlotKey slot) implements Key {}
+
+  /** Selects the volumes that any slot of a service has claimed. */
+  record OfService(String scope, String service) implements Key {
+    OfService {
+      service = service.toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Selects the copies of a volume on all nodes. */
+  record Named(String scope, String name) implements Key {}
+
+  List<Volume> find(Key key) {
+    return ids(byKey, key).stream().map(id -> Objects.requireNonNull(byId.get(id))).toList();
   }
 
   VolumeTable put(Volume volume) {
@@ -40,7 +50,7 @@ record VolumeTable(
   private PersistentMap<Key, List<VolumeId>> reindexed(VolumeId id, @Nullable Volume volume) {
     Set<Key> before = keys(byId.get(id));
     Set<Key> after = keys(volume);
-    PersistentMap<Key, List<VolumeId>> index = byClaim;
+    PersistentMap<Key, List<VolumeId>> index = byKey;
     for (Key key : after) {
       if (!before.remove(key)) {
         List<VolumeId> ids = new ArrayList<>(ids(index, key));
@@ -63,9 +73,11 @@ record VolumeTable(
   private static Set<Key> keys(@Nullable Volume volume) {
     Set<Key> keys = new HashSet<>();
     if (volume != null) {
-      volume
-          .claims()
-          .forEach(claim -> keys.add(new Key(volume.scope(), claim.source(), claim.slot())));
+      keys.add(new Named(volume.scope(), volume.name()));
+      for (Volume.Claim claim : volume.claims()) {
+        keys.add(new OfSlot(volume.scope(), claim.source(), claim.slot()));
+        keys.add(new OfService(volume.scope(), claim.service()));
+      }
     }
     return keys;
   }

@@ -10,6 +10,7 @@ import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.VolumeHomes;
 import io.swarm4j.volume.internal.VolumeNeighbors;
 import io.swarm4j.volume.internal.VolumeRecovery;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a task pending while the node with its volume data, its home, is {@linkplain
- * VolumeHomes#isExpectedBack expected back}. The task is not bound to its home, so it can still go
+ * DataPolicies#isExpectedBack expected back}. The task is not bound to its home, so it can still go
  * to another node if the home does not return. A task without a home waits here while {@linkplain
  * VolumeNeighbors#awaitsStack its stack is being deployed}.
  *
@@ -36,7 +37,7 @@ final class HomeGate {
   HomeGate(PlacementOptions options, State state) {
     this.eligibility = new Eligibility(options.filters());
     state.services().stream()
-        .filter(VolumeHomes::hasLocalDataInAnySpec)
+        .filter(DataPolicies::hasLocalDataInAnySpec)
         .flatMap(service -> state.tasksOf(service.id()).stream())
         .filter(TaskWaits::isWaitingForHome)
         .forEach(task -> waiting.add(task.id()));
@@ -51,7 +52,7 @@ final class HomeGate {
       return false;
     }
     Node home = home(task, tx);
-    if (home == null || !VolumeHomes.isExpectedBack(home)) {
+    if (home == null || !DataPolicies.isExpectedBack(home)) {
       return true;
     }
     explain(task, home, tx);
@@ -72,7 +73,7 @@ final class HomeGate {
         continue;
       }
       Node home = home(task, tx);
-      if (home != null && (VolumeHomes.isExpectedBack(home) || isCatchingUp(home, tx))) {
+      if (home != null && (DataPolicies.isExpectedBack(home) || isCatchingUp(home, tx))) {
         explain(task, home, tx);
       } else if (delay(task, tx) != null) {
         hasDelayed = true;
@@ -117,7 +118,7 @@ final class HomeGate {
         && state.tasksOn(home.id()).stream()
             .filter(
                 task -> task.holdsNode() && !task.isDesiredAlive() && !task.status().isStopping())
-            .anyMatch(task -> VolumeHomes.hasLocalData(state.specOf(task)));
+            .anyMatch(task -> DataPolicies.hasLocalData(state.specOf(task)));
   }
 
   private static void explain(Task task, Node home, Transaction tx) {

@@ -1,6 +1,7 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -44,6 +45,10 @@ public final class ReadSet {
     List<StoreObject> list(State state, StoredKind kind);
 
     RequestTable requests(State state, String scope);
+
+    List<Volume> volumesNamed(State state, String name);
+
+    List<Volume> volumesOf(State state, String service);
   }
 
   /**

@@ -68,9 +68,9 @@ public final class ClaimedVolumes {
   /** Returns the claimed volumes of a node, from the view of the whole swarm. */
   public static Set<Held> on(View view, NodeId node) {
     ClaimedVolumes claimed = new ClaimedVolumes(view);
-    return VolumeCatalog.all(view).stream()
+    return VolumeClaims.recordedOrInferred(view).stream()
         .filter(volume -> volume.home().equals(node) && claimed.contains(volume))
-        .map(volume -> UnrecordedVolumes.key(view, volume))
+        .map(volume -> HeldVolumes.key(view, volume))
         .collect(Collectors.toSet());
   }
 }

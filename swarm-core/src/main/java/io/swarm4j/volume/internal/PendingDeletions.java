@@ -79,7 +79,7 @@ public final class PendingDeletions {
   public static boolean blocks(State state, Task task) {
     if (task.state() != TaskState.ASSIGNED
         || !task.isDesiredAlive()
-        || !VolumeHomes.hasLocalData(state.specOf(task))) {
+        || !DataPolicies.hasLocalData(state.specOf(task))) {
       return false;
     }
     return VolumeCatalog.names(state, task).stream()

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 record SlotData(List<Volume> copies, boolean claimed, int slot) {
   static SlotData of(State state, VolumeName name, boolean required) {
     int slot = required && name.spec().mode().isJob() ? 1 : VolumeCopies.number(name.slot());
-    Volume own = VolumeClaims.own(state, name);
-    if (own == null || !VolumeHomes.counts(state, own, required)) {
+    Volume own = ClaimLookup.own(state, name);
+    if (own == null || !DataPolicies.counts(state, own, required)) {
       return new SlotData(ofOthers(state, name, required, slot), false, slot);
     }
     // A reader keeps a copy of unknown age, and a copy to which its constraints tie it.
@@ -40,8 +40,8 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
         name.isWritten() || VolumeCopies.of(state, own).since() == 0
             ? List.of()
             : writtenElsewhere(state, name, own, required, slot);
-    Node home = newer.isEmpty() ? null : VolumeHomes.node(state, newer.get(0).home());
-    return home != null && VolumeNeighbors.allows(name.spec(), home)
+    Node home = newer.isEmpty() ? null : DataPolicies.node(state, newer.get(0).home());
+    return home != null && DataPolicies.allows(name.spec(), home)
         ? new SlotData(newer, false, slot)
         : new SlotData(List.of(own), true, slot);
   }
@@ -52,7 +52,7 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
   static List<Volume> writtenElsewhere(
       State state, VolumeName name, Volume own, boolean required, int slot) {
     if (VolumeCopies.of(state, own)
-        .isWriter(Objects.requireNonNull(VolumeClaims.claim(own, name)))) {
+        .isWriter(Objects.requireNonNull(ClaimLookup.claim(own, name)))) {
       return List.of();
     }
     List<Volume> written =
@@ -63,7 +63,7 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
   }
 
   private static List<Volume> ofOthers(State state, VolumeName name, boolean required, int slot) {
-    List<Volume> shared = VolumeClaims.shared(state, name, required);
+    List<Volume> shared = ClaimLookup.shared(state, name, required);
     if (!VolumeCopies.areTracked(state)) {
       return shared.stream().limit(1).toList();
     }
@@ -117,17 +117,17 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
   private static List<Volume> ofOneOtherSlot(State state, VolumeName name, boolean required) {
     List<Volume> written =
         where(
-            VolumeClaims.ofOtherSlots(state, name, required),
+            ClaimLookup.ofOtherSlots(state, name, required),
             copy ->
                 !VolumeCopies.writers(state, copy).isEmpty()
-                    && VolumeHomes.counts(state, copy, required));
+                    && DataPolicies.counts(state, copy, required));
     return written.stream()
             .allMatch(
                 copy ->
                     !Collections.disjoint(
                         VolumeCopies.writers(state, copy),
                         VolumeCopies.writers(state, written.get(0))))
-        ? where(written, copy -> VolumeClaims.isOfOthers(copy, name))
+        ? where(written, copy -> ClaimLookup.isOfOthers(copy, name))
         : List.of();
   }
 

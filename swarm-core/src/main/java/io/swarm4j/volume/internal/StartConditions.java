@@ -14,9 +14,9 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.Volume;
-import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.LostRevisions;
+import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,10 +27,10 @@ final class StartConditions {
   private StartConditions() {}
 
   static VolumeNeeds of(State state, Task task) {
-    boolean required = VolumeHomes.isRequired(state, task);
+    boolean required = DataPolicies.isRequired(state, task);
     Node node = state.node(Objects.requireNonNull(task.nodeId()));
     List<VolumeNeeds.Need> needs = new ArrayList<>();
-    for (VolumeName name : checked(state, task)) {
+    for (VolumeName name : VolumeName.checked(state, task)) {
       String volume = name.forTask(task, node);
       Hold hold = null;
       if (PendingDeletions.isPending(state, task.nodeId(), task.scope(), volume)) {
@@ -48,23 +48,11 @@ final class StartConditions {
     return new VolumeNeeds(required, needs);
   }
 
-  /**
-   * Returns the volumes whose data is on one node. A Compose project shares its volumes among
-   * nodes.
-   */
-  static List<VolumeName> checked(State state, Task task) {
-    ServiceSpec spec = state.specOf(task);
-    return ComposeProject.includes(spec) && task.scope().isEmpty()
-        ? List.of()
-        : VolumeName.of(task.serviceId(), spec, task.slot()).stream()
-            .filter(name -> name.isPlain() && name.outlivesTask() && name.hasHome(state, true))
-            .toList();
-  }
-
   /** Checks whether a task requires data that its node is not known to have. */
   static boolean awaitsDecision(State state, Task task) {
-    return VolumeHomes.isRequired(state, task)
-        && checked(state, task).stream().anyMatch(name -> hold(state, task, name) != null);
+    return DataPolicies.isRequired(state, task)
+        && VolumeName.checked(state, task).stream()
+            .anyMatch(name -> hold(state, task, name) != null);
   }
 
   private static @Nullable Hold hold(State state, Task task, VolumeName name) {
@@ -95,10 +83,7 @@ final class StartConditions {
 
   /** Returns the homes of all copies of a volume, or none if a copy has lost its data. */
   private static List<NodeId> intactHomes(State state, Volume volume) {
-    List<Volume> copies =
-        state.in(volume.scope()).volumes().stream()
-            .filter(copy -> copy.name().equals(volume.name()))
-            .toList();
+    List<Volume> copies = VolumeIndex.named(state, volume.scope(), volume.name());
     boolean lost =
         copies.stream()
             .map(copy -> VolumeCopies.of(state, copy).presence())

@@ -77,7 +77,7 @@ public final class StopgapSlots {
   /** Records for each of the slots that a service is about to get whether it is a stopgap. */
   public static void creating(Transaction tx, Service service, int[] numbers) {
     if (numbers.length == 0
-        || !VolumeHomes.hasLocalData(service.spec())
+        || !DataPolicies.hasLocalData(service.spec())
         || !VolumeCopies.areTracked(tx)) {
       return;
     }

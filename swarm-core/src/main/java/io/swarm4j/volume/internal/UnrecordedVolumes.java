@@ -81,7 +81,7 @@ public final class UnrecordedVolumes {
     Set<Held> before = of(tx, id);
     Set<Held> unrecorded = new LinkedHashSet<>();
     for (Held volume : held) {
-      String scope = scopeName(tx, volume);
+      String scope = HeldVolumes.scopeName(tx, volume);
       // Collects the volumes that are not recorded on this node. A volume that was collected
       // earlier also stays in the list while its transfer from the machine's former node id is
       // pending. A task may already use such a volume here before the former node is marked as
@@ -93,7 +93,8 @@ public final class UnrecordedVolumes {
                   && tx.volumes().stream()
                       .anyMatch(
                           former ->
-                              key(tx, former).equals(volume) && isSuccessor(tx, node, former))))) {
+                              HeldVolumes.key(tx, former).equals(volume)
+                                  && isSuccessor(tx, node, former))))) {
         unrecorded.add(volume);
       }
     }
@@ -104,7 +105,9 @@ public final class UnrecordedVolumes {
   private static Set<Held> bounded(State state, Set<Held> unrecorded) {
     if (unrecorded.size() > MAX_UNKNOWN) {
       Set<Held> known =
-          state.volumes().stream().map(volume -> key(state, volume)).collect(Collectors.toSet());
+          state.volumes().stream()
+              .map(volume -> HeldVolumes.key(state, volume))
+              .collect(Collectors.toSet());
       unrecorded.stream()
           .filter(volume -> !known.contains(volume))
           .sorted(Comparator.comparing(volume -> volume.scope() == null))
@@ -125,7 +128,7 @@ public final class UnrecordedVolumes {
       return;
     }
     for (Volume volume : tx.volumes()) {
-      Held key = key(tx, volume);
+      Held key = HeldVolumes.key(tx, volume);
       List<Node> successors =
           holders.stream()
               .filter(node -> isSuccessor(tx, node, volume) && of(tx, node.id()).contains(key))
@@ -192,9 +195,9 @@ public final class UnrecordedVolumes {
    * node.
    */
   static @Nullable NodeId holder(State state, String scope, List<String> names) {
-    ScopeId scopeId = scopeId(state, scope);
+    ScopeId scopeId = HeldVolumes.scopeId(state, scope);
     return holders(state)
-        .filter(node -> node.isSchedulable() || VolumeHomes.isExpectedBack(node))
+        .filter(node -> node.isSchedulable() || DataPolicies.isExpectedBack(node))
         .map(Node::id)
         .filter(
             node ->
@@ -222,11 +225,11 @@ public final class UnrecordedVolumes {
         if (!claim.formerHome().isEmpty()) {
           leftByHost
               .computeIfAbsent(claim.formerHome(), host -> new HashMap<>())
-              .put(key(state, volume), volume);
+              .put(HeldVolumes.key(state, volume), volume);
         }
       }
       if (volume.claims().stream().anyMatch(claim -> isRequired(state, volume, claim))) {
-        required.putIfAbsent(key(state, volume), volume);
+        required.putIfAbsent(HeldVolumes.key(state, volume), volume);
       }
     }
     List<String> found = new ArrayList<>();
@@ -251,7 +254,7 @@ public final class UnrecordedVolumes {
 
   private static boolean isRequired(State state, Volume volume, Volume.Claim claim) {
     Service service = state.in(volume.scope()).serviceNamed(claim.service());
-    return service != null && VolumeHomes.isRequired(state, service.id(), service.spec());
+    return service != null && DataPolicies.isRequired(state, service.id(), service.spec());
   }
 
   static String qualifiedName(Volume volume) {
@@ -260,25 +263,6 @@ public final class UnrecordedVolumes {
 
   private static boolean isRecorded(State state, String scope, String name, NodeId node) {
     return state.volume(VolumeId.of(scope, name, node)) != null;
-  }
-
-  static Held key(State state, Volume volume) {
-    return new Held(scopeId(state, volume.scope()), volume.name());
-  }
-
-  static @Nullable ScopeId scopeId(State state, String name) {
-    Scope scope = name.isEmpty() ? null : state.scopeNamed(name);
-    return scope == null ? null : scope.id();
-  }
-
-  /** Returns the name of the volume's scope, or null if that scope no longer exists. */
-  static @Nullable String scopeName(State state, Held volume) {
-    ScopeId id = volume.scope();
-    if (id == null) {
-      return Scope.DEFAULT;
-    }
-    Scope scope = state.scope(id);
-    return scope == null ? null : scope.name();
   }
 
   private static Stream<Node> holders(State state) {

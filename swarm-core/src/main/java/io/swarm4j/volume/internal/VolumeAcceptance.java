@@ -57,7 +57,7 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
                 Stream.of(chosen), claimed.stream().filter(copy -> holdSameData(tx, chosen, copy)))
             .distinct()
             .toList();
-    Volume target = VolumeClaims.on(tx, first.scope(), nameOn(chosen, node), node);
+    Volume target = ClaimLookup.on(tx, first.scope(), nameOn(chosen, node), node);
     if (!chosen.equals(target)) {
       if (meant.stream()
           .anyMatch(copy -> !sources.contains(copy) && !VolumeCopies.writers(tx, copy).isEmpty())) {
@@ -127,7 +127,7 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
 
   /** Asks the node whether the copy exists, and returns the question for {@link VolumeProbes}. */
   public String ask(Transaction tx) {
-    return VolumeProbes.ask(tx, target.home(), UnrecordedVolumes.key(tx, target));
+    return VolumeProbes.ask(tx, target.home(), HeldVolumes.key(tx, target));
   }
 
   /** Moves the slots to the accepted copy, and removes all doubts about it. */

@@ -7,16 +7,13 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.View;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the volumes of a swarm and the tasks that use them. It also releases volumes, which makes
+ * Finds the volumes of a swarm and the tasks that use them. It also releases volumes, which makes
  * the swarm forget on which node their data is.
  */
 public final class VolumeCatalog {
@@ -31,22 +28,6 @@ public final class VolumeCatalog {
   /** Returns whether the swarm has reached the feature level at which it stores volumes. */
   public static boolean isStored(State state) {
     return state.cluster().featureLevel() >= LEVEL;
-  }
-
-  /**
-   * Returns all volumes. A swarm below feature level 3 does not store volumes. For such a swarm,
-   * this method derives the volumes from the existing tasks, and returns what an upgrade to level 3
-   * would store.
-   */
-  public static List<Volume> all(View view) {
-    if (isStored(view)) {
-      return view.volumes();
-    }
-    Instant at = view.cluster().meta().updatedAt();
-    StoreTransaction scratch = new StoreTransaction(view, at, Integer.MAX_VALUE);
-    scratch.put(view.cluster().withFeatureLevel(LEVEL));
-    VolumeClaims.adopt(scratch);
-    return scratch.volumes();
   }
 
   /**

@@ -1,36 +1,33 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.CopyFacts;
-import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.Volume.Claim;
-import io.swarm4j.model.VolumeId;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.State;
+import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and updates volume claims. A claim records which volume holds the data of one slot. A slot
- * is the stable position of a replica in its service, such as {@code web.2}. Each slot has one
- * claim for each volume name that it mounts.
+ * Updates volume claims, which {@link ClaimLookup} reads. A claim records which volume holds the
+ * data of one slot. A slot is the stable position of a replica in its service, such as {@code
+ * web.2}. Each slot has one claim for each volume name that it mounts.
  */
 public final class VolumeClaims {
-  private static final SlotKey FIRST = new SlotKey.Numbered(1);
-  private static final SlotKey FIRST_OF_JOB = new SlotKey.Numbered(0);
-
   /**
    * Limits how many slots of a job are listed in a volume's record of its users. A slot with this
    * number or higher is not added to an existing volume. A job can have any number of slots, so the
@@ -39,121 +36,6 @@ public final class VolumeClaims {
   private static final int MAX_JOB_SLOTS_WITH_CLAIMS = 1_000;
 
   private VolumeClaims() {}
-
-  /**
-   * Returns the volume in which a service's slot keeps its data for the given volume name, or null
-   * if none is recorded.
-   */
-  static @Nullable Volume own(State state, VolumeName name) {
-    return inScope(state, name).volumesClaimed(name.source(), name.slot()).stream()
-        .filter(volume -> claim(volume, name) != null)
-        .findFirst()
-        .orElse(null);
-  }
-
-  private static State inScope(State state, VolumeName name) {
-    Service service = state.service(name.service());
-    return service == null ? state : state.in(service.scope());
-  }
-
-  /**
-   * Returns the volume's claim for the service, slot and mount source in {@code name}, or null if
-   * there is none. A claim is the stored record that a slot uses the volume.
-   */
-  static @Nullable Claim claim(Volume volume, VolumeName name) {
-    String source = name.source();
-    for (Claim claim : volume.claims()) {
-      if (claim.slot().equals(name.slot())
-          && claim.service().equalsIgnoreCase(name.spec().name())
-          && claim.source().equals(source)) {
-        return claim;
-      }
-    }
-    return null;
-  }
-
-  /**
-   * Finds the volumes of other services for a replica that has no volume of its own yet.
-   *
-   * <p>Services that mount the same volume name share volumes by slot number. For example, {@code
-   * web.2} and {@code backup.2} use the same volume. Slot 0 of a job shares with slot 1 of a
-   * service.
-   *
-   * @param required whether a job must run on the node that has its data. If so, every slot of the
-   *     job shares with slot 1 of a service
-   */
-  static List<Volume> shared(State state, VolumeName name, boolean required) {
-    if (!(name.slot() instanceof SlotKey.Numbered slot)) {
-      return List.of();
-    }
-    boolean job = name.spec().mode().isJob();
-    boolean first = job ? required || slot.number() == 0 : slot.number() == 1;
-    return (first ? Stream.of(FIRST, FIRST_OF_JOB) : Stream.of(slot))
-        .flatMap(
-            key ->
-                inScope(state, name).volumesClaimed(name.source(), key).stream()
-                    .filter(volume -> isClaimedByOther(volume, key, name.spec())))
-        .filter(volume -> VolumeHomes.counts(state, volume, required))
-        .distinct()
-        .toList();
-  }
-
-  /**
-   * Finds the volume that another service uses under the same name, but in a slot with another
-   * number. For example, a backup job mounts {@code data-3}, which is the volume {@code
-   * data-{{.Task.Slot}}} of {@code db.3}. Returns null unless there is exactly one such volume.
-   *
-   * <p>Replicas that all mount the same name get no volume from this method, because each needs its
-   * own copy.
-   *
-   * @param required whether a job must run on the node that has its data. If not, only the job's
-   *     first slot follows a volume that all its slots mount
-   */
-  static @Nullable Volume ofOtherSlot(State state, VolumeName name, boolean required) {
-    List<Volume> found = ofOtherSlots(state, name, required);
-    return found.size() == 1 && isOfOthers(found.get(0), name) ? found.get(0) : null;
-  }
-
-  /** Returns all volumes among which {@link #ofOtherSlot} chooses. */
-  static List<Volume> ofOtherSlots(State state, VolumeName name, boolean required) {
-    if (!(name.slot() instanceof SlotKey.Numbered slot)) {
-      return List.of();
-    }
-    State scope = inScope(state, name);
-    ServiceSpec spec = name.spec();
-    String source = name.source();
-    boolean job = spec.mode().isJob();
-    SlotKey next = new SlotKey.Numbered(slot.number() + 1);
-    Stream<Volume> candidates;
-    if (!source.equals(new VolumeName(name.service(), spec, next, name.written()).source())) {
-      candidates =
-          Stream.of(FIRST, FIRST_OF_JOB).flatMap(key -> scope.volumesClaimed(source, key).stream());
-    } else if (job
-        ? required || slot.number() == 0
-        : spec.mode().equals(ServiceSpec.DEFAULT_MODE)) {
-      candidates = scope.volumes().stream().filter(volume -> volume.name().equals(source));
-    } else {
-      return List.of();
-    }
-    return candidates.distinct().toList();
-  }
-
-  /**
-   * Checks whether another service claims a volume, and no other replica of the given slot does.
-   */
-  static boolean isOfOthers(Volume volume, VolumeName name) {
-    Predicate<Claim> foreign = claim -> !claim.service().equalsIgnoreCase(name.spec().name());
-    return volume.claims().stream().anyMatch(foreign)
-        && (name.spec().mode().isJob()
-            || volume.claims().stream()
-                .allMatch(foreign.or(claim -> claim.slot().equals(name.slot()))));
-  }
-
-  private static boolean isClaimedByOther(Volume volume, SlotKey slot, ServiceSpec spec) {
-    return volume.claims().stream()
-        .anyMatch(
-            claim -> claim.slot().equals(slot) && !claim.service().equalsIgnoreCase(spec.name()));
-  }
 
   /**
    * Records the node of a newly assigned task as the location of each of its volumes that has no
@@ -213,9 +95,9 @@ public final class VolumeClaims {
    */
   public static void adopt(Transaction tx) {
     for (Service service : tx.services()) {
-      if (VolumeHomes.hasLocalDataInAnySpec(service)) {
+      if (DataPolicies.hasLocalDataInAnySpec(service)) {
         tx.tasksOf(service.id()).stream()
-            .filter(VolumeHomes::hasRun)
+            .filter(VolumeClaims::hasRun)
             .sorted(
                 Comparator.comparing(VolumeClaims::isActive)
                     .thenComparingLong(Task::generation)
@@ -270,7 +152,7 @@ public final class VolumeClaims {
    * machine after it has rejoined under a new node id.
    */
   static void moveHome(Transaction tx, Volume volume, Node node) {
-    Volume here = on(tx, volume.scope(), volume.name(), node);
+    Volume here = ClaimLookup.on(tx, volume.scope(), volume.name(), node);
     Stream<Claim> moved =
         volume.claims().stream().filter(claim -> claim.slot() instanceof SlotKey.Numbered);
     CopyFacts facts = VolumeCopies.of(tx, volume);
@@ -280,15 +162,6 @@ public final class VolumeClaims {
         tx,
         here,
         former -> facts.withSince(tx.revision()).withPresence(CopyFacts.Presence.PRESENT));
-  }
-
-  /** Returns the record of a volume on a node, or a new record that is not stored yet. */
-  static Volume on(State state, String scope, String name, Node node) {
-    VolumeId id = VolumeId.of(scope, name, node.id());
-    Volume stored = state.volume(id);
-    return stored != null
-        ? stored
-        : new Volume(id, Meta.NEW.in(scope), name, node.id(), node.hostname(), List.of());
   }
 
   /**
@@ -330,7 +203,7 @@ public final class VolumeClaims {
       if (name.isLabelled()) {
         LabelledVolumes.note(tx, task, name);
       }
-      if (!name.hasHome(tx, VolumeHomes.isRequired(tx, task))) {
+      if (!name.hasHome(tx, DataPolicies.isRequired(tx, task))) {
         // Below the level at which nodes report local volumes, the claim may be the only trace of
         // the data.
         if (name.hasDevice() || (name.isLabelled() && TaskGrants.areStored(tx))) {
@@ -357,7 +230,7 @@ public final class VolumeClaims {
       return;
     }
     for (VolumeName name : VolumeName.of(service, tx.specOf(newest), slot)) {
-      Volume own = own(tx, name);
+      Volume own = ClaimLookup.own(tx, name);
       if (name.isLabelled() && own != null && !own.home().equals(newest.nodeId())) {
         forgetHome(tx, name);
       }
@@ -367,10 +240,10 @@ public final class VolumeClaims {
 
   /** Removes a slot's claim on a volume, and the volume's record if no other slot uses it. */
   private static void forgetHome(Transaction tx, VolumeName name) {
-    Volume own = own(tx, name);
+    Volume own = ClaimLookup.own(tx, name);
     if (own != null) {
       List<Claim> others = new ArrayList<>(own.claims());
-      others.remove(claim(own, name));
+      others.remove(ClaimLookup.claim(own, name));
       if (others.isEmpty()) {
         tx.delete(own.id());
       } else {
@@ -381,8 +254,8 @@ public final class VolumeClaims {
 
   private static void record(
       Transaction tx, Task task, Node node, VolumeName name, Occasion occasion) {
-    Volume own = own(tx, name);
-    boolean required = VolumeHomes.isRequired(tx, task);
+    Volume own = ClaimLookup.own(tx, name);
+    boolean required = DataPolicies.isRequired(tx, task);
     boolean atHome = own != null && own.home().equals(node.id());
     if (atHome && occasion != Occasion.STARTED) {
       return;
@@ -393,7 +266,7 @@ public final class VolumeClaims {
             ? own
             : found.best();
     if (data == null && occasion != Occasion.ADOPTED && required) {
-      data = ofOtherSlot(tx, name, true);
+      data = ClaimLookup.ofOtherSlot(tx, name, true);
     }
     boolean away = data != null && !data.home().equals(node.id());
     boolean doubtful =
@@ -408,7 +281,7 @@ public final class VolumeClaims {
     }
     if (!atHome) {
       if (own != null) {
-        removeClaim(tx, own, claim(own, name));
+        removeClaim(tx, own, ClaimLookup.claim(own, name));
       }
       addClaim(
           tx,
@@ -417,7 +290,7 @@ public final class VolumeClaims {
           name,
           away && occasion == Occasion.STARTED && name.hasHome(tx, false) ? data : null);
     }
-    Volume here = own(tx, name);
+    Volume here = ClaimLookup.own(tx, name);
     if (here != null && occasion == Occasion.STARTED && VolumeCopies.areTracked(tx)) {
       started(tx, task, name, here, doubtful, required);
     }
@@ -436,7 +309,7 @@ public final class VolumeClaims {
    */
   private static void addClaim(
       Transaction tx, Task task, Node node, VolumeName name, @Nullable Volume left) {
-    Volume here = on(tx, task.scope(), name.forTask(task, node), node);
+    Volume here = ClaimLookup.on(tx, task.scope(), name.forTask(task, node), node);
     if (here.claims().isEmpty()) {
       VolumeCopies.update(tx, here, former -> CopyFacts.of(tx.revision(), tx.now()));
     } else if (name.spec().mode().isJob()
@@ -454,7 +327,7 @@ public final class VolumeClaims {
             name.source(),
             left == null ? null : task.id(),
             left == null ? "" : left.hostname()));
-    VolumeCopies.use(tx, tx.put(here.withClaims(claims)), name, VolumeHomes.isRequired(tx, task));
+    VolumeCopies.use(tx, tx.put(here.withClaims(claims)), name, DataPolicies.isRequired(tx, task));
   }
 
   static void removeClaim(Transaction tx, Volume volume, @Nullable Claim claim) {
@@ -474,11 +347,11 @@ public final class VolumeClaims {
     if (!name.isWritten()) {
       return;
     }
-    VolumeRecovery.written(tx, here);
+    VolumeCopies.written(tx, here);
     if (doubtful && !required) {
       int slot = VolumeCopies.number(task.slot());
       VolumeCopies.doubt(tx, here, slot, null);
-      for (Volume other : shared(tx, name, false)) {
+      for (Volume other : ClaimLookup.shared(tx, name, false)) {
         if (!other.id().equals(here.id())
             && other.claims().stream()
                 .filter(VolumeCopies.of(tx, other)::isWriter)
@@ -521,5 +394,27 @@ public final class VolumeClaims {
                 volume.awaited()));
       }
     }
+  }
+
+  /** Returns whether the task has had a container on a node. */
+  static boolean hasRun(Task task) {
+    return task.nodeId() != null
+        && (task.status().container() != null || task.state().isAfter(TaskState.STARTING));
+  }
+
+  /**
+   * Returns all volumes. A swarm below feature level 3 does not store volumes. For such a swarm,
+   * this method derives the volumes from the existing tasks, and returns what an upgrade to level 3
+   * would store.
+   */
+  public static List<Volume> recordedOrInferred(View view) {
+    if (VolumeCatalog.isStored(view)) {
+      return view.volumes();
+    }
+    Instant at = view.cluster().meta().updatedAt();
+    StoreTransaction scratch = new StoreTransaction(view, at, Integer.MAX_VALUE);
+    scratch.put(view.cluster().withFeatureLevel(VolumeCatalog.LEVEL));
+    adopt(scratch);
+    return scratch.volumes();
   }
 }

@@ -139,7 +139,7 @@ public final class VolumeCopies {
                           tx,
                           volume,
                           name,
-                          VolumeHomes.isRequired(tx, service.id(), service.spec())));
+                          DataPolicies.isRequired(tx, service.id(), service.spec())));
         }
       }
     }
@@ -165,7 +165,7 @@ public final class VolumeCopies {
     }
     report.answers().forEach(answer -> VolumeProbes.answer(tx, node, answer));
     for (VolumeReport.Sighting sighting : report.sightings()) {
-      String scope = UnrecordedVolumes.scopeName(tx, sighting.volume());
+      String scope = HeldVolumes.scopeName(tx, sighting.volume());
       Volume volume =
           scope == null ? null : tx.volume(VolumeId.of(scope, sighting.volume().name(), node));
       if (volume == null || of(tx, volume).since() != sighting.since()) {
@@ -210,5 +210,10 @@ public final class VolumeCopies {
     List.copyOf(RECORDS.all(tx))
         .forEach(record -> forgetIfReleased(tx, VolumeId.parse(record.name())));
     VolumeProbes.forgetAll(tx);
+  }
+
+  /** Records that a task writes to a copy, and cannot have known what the lost revisions said. */
+  static void written(Transaction tx, Volume copy) {
+    update(tx, copy, facts -> facts.withWrittenAfter(LostRevisions.of(tx).gaps()));
   }
 }

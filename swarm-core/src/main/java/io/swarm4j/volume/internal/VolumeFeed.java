@@ -18,6 +18,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Encoded;
+import io.swarm4j.store.internal.VolumeIndex;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -54,7 +55,7 @@ public final class VolumeFeed {
             .map(
                 volume ->
                     new VolumeManifest.Entry(
-                        UnrecordedVolumes.key(view, volume),
+                        HeldVolumes.key(view, volume),
                         volume.claims(),
                         VolumeCopies.of(view, volume),
                         claimed.contains(volume)))
@@ -72,7 +73,7 @@ public final class VolumeFeed {
 
   /** Returns the encoded conditions for a task's assignment, or null if the task has none. */
   public @Nullable Payload needs(View view, Task task) {
-    if (!VolumeHomes.hasLocalData(view.specOf(task))
+    if (!DataPolicies.hasLocalData(view.specOf(task))
         || !mayStart(task)
         || !VolumeCopies.areTracked(view)) {
       return null;
@@ -134,12 +135,9 @@ public final class VolumeFeed {
       List<Mount> before = mounts(change.before());
       List<Mount> after = mounts(change.after());
       if (!before.equals(after)) {
-        view.in(service.scope()).volumes().stream()
-            .filter(
-                volume ->
-                    Stream.concat(before.stream(), after.stream())
-                        .map(mount -> String.valueOf(mount.source()))
-                        .anyMatch(source -> source.equals(volume.name()) || source.contains("{{")))
+        Stream.concat(before.stream(), after.stream())
+            .filter(Mount::isLocalData)
+            .flatMap(mount -> VolumeIndex.named(view, service.scope(), mount.source()).stream())
             .forEach(volume -> nodes.add(volume.home()));
       }
     } else if (VolumeCopies.beginsToTrack(change)) {

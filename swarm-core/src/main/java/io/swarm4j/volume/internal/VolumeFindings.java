@@ -9,8 +9,10 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.Volume.Claim;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +35,7 @@ public final class VolumeFindings {
       }
     }
     for (Service service : state.services()) {
-      if (service.isRemoved() || !VolumeHomes.hasLocalDataInAnySpec(service)) {
+      if (service.isRemoved() || !DataPolicies.hasLocalDataInAnySpec(service)) {
         continue;
       }
       for (Task task : state.tasksOf(service.id())) {
@@ -46,7 +48,7 @@ public final class VolumeFindings {
           found.add("task " + state.qualifiedNameOf(task) + " waits: " + why);
         }
       }
-      if (VolumeHomes.isRequired(state, service.id(), service.spec())) {
+      if (DataPolicies.isRequired(state, service.id(), service.spec())) {
         ofRemovedSlots(state, service)
             .forEach(problem -> found.add("service " + service.qualifiedName() + ": " + problem));
       }
@@ -87,13 +89,13 @@ public final class VolumeFindings {
   }
 
   /** Describes why a task that has started lacks the current data of a volume, if it does. */
-  static Optional<String> lackOf(State state, Task task, VolumeName name) {
-    Volume own = VolumeClaims.own(state, name);
-    if (own == null || !StartConditions.checked(state, task).contains(name)) {
+  private static Optional<String> lackOf(State state, Task task, VolumeName name) {
+    Volume own = ClaimLookup.own(state, name);
+    if (own == null || !VolumeName.checked(state, task).contains(name)) {
       return Optional.empty();
     }
     if (task.isDesiredAlive() && task.state() == TaskState.RUNNING) {
-      boolean required = VolumeHomes.isRequired(state, task);
+      boolean required = DataPolicies.isRequired(state, task);
       SlotData data = SlotData.of(state, name, required);
       List<Volume> newer = SlotData.writtenElsewhere(state, name, own, required, data.slot());
       String obstacle =
@@ -113,12 +115,12 @@ public final class VolumeFindings {
    */
   public static List<String> ofRemovedSlots(State state, Service service) {
     if (!(service.spec().mode() instanceof ServiceMode.Replicated)
-        || !VolumeHomes.hasLocalData(service.spec())) {
+        || !DataPolicies.hasLocalData(service.spec())) {
       return List.of();
     }
     Map<Claim, Volume> kept = new LinkedHashMap<>();
     Map<Claim, Volume> removed = new LinkedHashMap<>();
-    for (Volume volume : state.in(service.scope()).volumes()) {
+    for (Volume volume : VolumeIndex.claimedBy(state, service)) {
       for (Claim claim : volume.claims()) {
         if (claim.service().equalsIgnoreCase(service.name())
             && mountOf(service, claim).isPresent()) {
@@ -159,5 +161,42 @@ public final class VolumeFindings {
         .filter(name -> name.isPlain() && name.isWritten() && name.source().equals(claim.source()))
         .map(VolumeName::written)
         .findFirst();
+  }
+
+  /**
+   * Returns a message if the task started on a node other than the one that has its slot's data, or
+   * an empty string otherwise.
+   */
+  public static String awayFromData(State state, Task task) {
+    List<String> left = new ArrayList<>();
+    String doubt = "";
+    for (VolumeName name : VolumeName.of(task.serviceId(), state.specOf(task), task.slot())) {
+      Volume own = ClaimLookup.own(state, name);
+      Volume.Claim claim = own == null ? null : ClaimLookup.claim(own, name);
+      if (claim == null || !task.id().equals(claim.movedBy()) || !name.hasHome(state, false)) {
+        lackOf(state, task, name).ifPresent(left::add);
+        continue;
+      }
+      if (name.hasDevice()) {
+        doubt =
+            "it has moved from node "
+                + claim.formerHome()
+                + ", and has its data only if both nodes share the device of volume "
+                + claim.source()
+                + "; if they do, set the label "
+                + FenceLabels.SINGLE_WRITER;
+      } else {
+        left.add(leftBehind(claim));
+      }
+    }
+    return left.isEmpty() ? doubt : "it started without its data: " + String.join(", ", left);
+  }
+
+  /**
+   * Returns a message for a task that has moved to another node without the data of its volume. For
+   * a volume named {@code data}, an example is {@code volume data stayed on node w1}.
+   */
+  public static String leftBehind(Volume.Claim claim) {
+    return "volume " + claim.source() + " stayed on node " + claim.formerHome();
   }
 }

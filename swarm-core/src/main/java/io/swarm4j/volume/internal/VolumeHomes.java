@@ -1,8 +1,5 @@
 package io.swarm4j.volume.internal;
 
-import io.swarm4j.model.Mount;
-import io.swarm4j.model.MovePolicy;
-import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -11,12 +8,8 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
-import io.swarm4j.model.internal.FenceLabels;
-import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
-import io.swarm4j.store.internal.ScopePolicies;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -31,49 +24,6 @@ public final class VolumeHomes {
   private VolumeHomes() {}
 
   /**
-   * Returns whether the current spec or any retained earlier spec of the service mounts a named
-   * local volume.
-   */
-  public static boolean hasLocalDataInAnySpec(Service service) {
-    return hasLocalData(service.spec())
-        || service.history().stream().anyMatch(revision -> hasLocalData(revision.spec()));
-  }
-
-  /**
-   * Returns whether the spec mounts a named local volume, so that its tasks keep data on their
-   * node.
-   */
-  public static boolean hasLocalData(ServiceSpec spec) {
-    // Uses a plain loop instead of a stream, because this runs for every new task.
-    for (Mount mount : spec.task().container().mounts()) {
-      if (mount.isLocalData()) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  static boolean isRequired(State state, ServiceId id, ServiceSpec spec) {
-    Service service = state.service(id);
-    MovePolicy.LocalData ofScope =
-        service == null || spec.labels().containsKey("swarm4j.moves.local-data")
-            ? null
-            : ScopePolicies.of(Confinement.whole(state), service.scope()).localData();
-    return (ofScope == null ? MovePolicy.orDefault(spec.labels()).localData() : ofScope)
-        == MovePolicy.LocalData.REQUIRES;
-  }
-
-  /**
-   * Returns whether the task must run on the node that has its data. The policy is read from the
-   * service's current spec rather than the task's, because changing the policy does not replace
-   * tasks.
-   */
-  static boolean isRequired(State state, Task task) {
-    Service service = state.service(task.serviceId());
-    return service != null && isRequired(state, service.id(), service.spec());
-  }
-
-  /**
    * Returns the node that has the data of a slot, or null if the slot has no data or that node has
    * been removed.
    */
@@ -81,7 +31,12 @@ public final class VolumeHomes {
     Service found = state.service(service);
     return found == null
         ? null
-        : home(state, service, found.spec(), slot, isRequired(state, service, found.spec()));
+        : home(
+            state,
+            service,
+            found.spec(),
+            slot,
+            DataPolicies.isRequired(state, service, found.spec()));
   }
 
   /**
@@ -89,7 +44,12 @@ public final class VolumeHomes {
    * data or that node has been removed.
    */
   private static @Nullable NodeId home(State state, Task task) {
-    return home(state, task.serviceId(), state.specOf(task), task.slot(), isRequired(state, task));
+    return home(
+        state,
+        task.serviceId(),
+        state.specOf(task),
+        task.slot(),
+        DataPolicies.isRequired(state, task));
   }
 
   /**
@@ -117,18 +77,6 @@ public final class VolumeHomes {
       }
     }
     return shared == null ? null : shared.home();
-  }
-
-  /**
-   * Checks whether a volume affects the placement of the tasks that use it. This is always the case
-   * while the volume's node is in the swarm. After that node was removed, it is the case only if
-   * the tasks require their data and the machine is expected to rejoin.
-   */
-  static boolean counts(State state, Volume volume, boolean required) {
-    return state.node(volume.home()) != null
-        || (required
-            && (volume.awaited()
-                || ScopePolicies.awaitsRemovedNodes(Confinement.whole(state), volume.scope())));
   }
 
   /**
@@ -160,7 +108,7 @@ public final class VolumeHomes {
   /**
    * Returns the node that the scheduler tries first for a task, or null if there is no preference.
    * This is normally the node that has the data of the task's slot. A slot without data prefers the
-   * node where {@linkplain VolumeClaims#ofOtherSlot another service} has its volume.
+   * node where {@linkplain ClaimLookup#ofOtherSlot another service} has its volume.
    *
    * <p>If the task requires its data but the swarm knows no such node, a node that has reported a
    * volume with the right name is preferred. This finds the volumes that the swarm has forgotten
@@ -171,12 +119,12 @@ public final class VolumeHomes {
     if (home != null) {
       return home;
     }
-    boolean required = isRequired(state, task);
+    boolean required = DataPolicies.isRequired(state, task);
     for (VolumeName name : VolumeName.of(task.serviceId(), state.specOf(task), task.slot())) {
       Volume other =
           name.hasHome(state, required)
               ? Optional.ofNullable(SlotData.of(state, name, required).best())
-                  .orElseGet(() -> VolumeClaims.ofOtherSlot(state, name, required))
+                  .orElseGet(() -> ClaimLookup.ofOtherSlot(state, name, required))
               : null;
       if (other != null && state.node(other.home()) != null) {
         return other.home();
@@ -193,33 +141,13 @@ public final class VolumeHomes {
     return UnrecordedVolumes.holder(Confinement.whole(state), task.scope(), names);
   }
 
-  /**
-   * Checks whether a node is only briefly unable to take tasks, and so remains the home of its
-   * volumes. The node is restarting in place, or has yet to register with a new leader. The leader
-   * limits both waits by marking the node as down.
-   */
-  public static boolean isExpectedBack(Node node) {
-    return node.spec().availability() == Node.Availability.ACTIVE
-        && (RestartNotice.isAway(node) || node.status().state() == Node.NodeState.UNKNOWN);
-  }
-
-  /** Returns a node with the labels that a tenant's view hides, to match constraints against it. */
-  static @Nullable Node node(State state, NodeId id) {
-    return Confinement.whole(state).node(id);
-  }
-
   private static @Nullable NodeId lastNode(State state, ServiceId service, SlotKey slot) {
     return state.tasksIn(service, slot).stream()
-        .filter(VolumeHomes::hasRun)
+        .filter(VolumeClaims::hasRun)
         .max(Comparator.comparingLong(Task::generation))
         .map(Task::nodeId)
         .filter(node -> state.node(node) != null)
         .orElse(null);
-  }
-
-  static boolean hasRun(Task task) {
-    return task.nodeId() != null
-        && (task.status().container() != null || task.state().isAfter(TaskState.STARTING));
   }
 
   /**
@@ -228,7 +156,7 @@ public final class VolumeHomes {
    */
   public static @Nullable NodeId requiredHome(
       State state, ServiceId service, ServiceSpec spec, SlotKey slot) {
-    return hasLocalData(spec) && isRequired(state, service, spec)
+    return DataPolicies.hasLocalData(spec) && DataPolicies.isRequired(state, service, spec)
         ? home(state, service, spec, slot, true)
         : null;
   }
@@ -238,7 +166,9 @@ public final class VolumeHomes {
    * that node. Returns null if the volumes do not restrict the task to one node.
    */
   public static @Nullable NodeId requiredHome(State state, Task task) {
-    return hasLocalData(state.specOf(task)) && isRequired(state, task) ? home(state, task) : null;
+    return DataPolicies.hasLocalData(state.specOf(task)) && DataPolicies.isRequired(state, task)
+        ? home(state, task)
+        : null;
   }
 
   /**
@@ -253,42 +183,5 @@ public final class VolumeHomes {
         + state.nameOf(task)
         + " is on node "
         + hostname;
-  }
-
-  /**
-   * Returns a message if the task started on a node other than the one that has its slot's data, or
-   * an empty string otherwise.
-   */
-  public static String awayFromData(State state, Task task) {
-    List<String> left = new ArrayList<>();
-    String doubt = "";
-    for (VolumeName name : VolumeName.of(task.serviceId(), state.specOf(task), task.slot())) {
-      Volume own = VolumeClaims.own(state, name);
-      Volume.Claim claim = own == null ? null : VolumeClaims.claim(own, name);
-      if (claim == null || !task.id().equals(claim.movedBy()) || !name.hasHome(state, false)) {
-        VolumeFindings.lackOf(state, task, name).ifPresent(left::add);
-        continue;
-      }
-      if (name.hasDevice()) {
-        doubt =
-            "it has moved from node "
-                + claim.formerHome()
-                + ", and has its data only if both nodes share the device of volume "
-                + claim.source()
-                + "; if they do, set the label "
-                + FenceLabels.SINGLE_WRITER;
-      } else {
-        left.add(leftBehind(claim));
-      }
-    }
-    return left.isEmpty() ? doubt : "it started without its data: " + String.join(", ", left);
-  }
-
-  /**
-   * Returns a message for a task that has moved to another node without the data of its volume. For
-   * a volume named {@code data}, an example is {@code volume data stayed on node w1}.
-   */
-  public static String leftBehind(Volume.Claim claim) {
-    return "volume " + claim.source() + " stayed on node " + claim.formerHome();
   }
 }

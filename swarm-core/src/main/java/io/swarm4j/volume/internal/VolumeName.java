@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.Template;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Map;
@@ -163,5 +164,18 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
       inVariable = false;
       return filled;
     }
+  }
+
+  /**
+   * Returns the volumes whose data is on one node. A Compose project shares its volumes among
+   * nodes.
+   */
+  static List<VolumeName> checked(State state, Task task) {
+    ServiceSpec spec = state.specOf(task);
+    return ComposeProject.includes(spec) && task.scope().isEmpty()
+        ? List.of()
+        : of(task.serviceId(), spec, task.slot()).stream()
+            .filter(name -> name.isPlain() && name.outlivesTask() && name.hasHome(state, true))
+            .toList();
   }
 }

@@ -1,13 +1,10 @@
 package io.swarm4j.volume.internal;
 
-import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.Quota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
-import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.Volume;
@@ -109,17 +106,12 @@ public final class VolumeNeighbors {
     return group;
   }
 
-  static boolean allows(ServiceSpec spec, Node node) {
-    List<Constraint> constraints = spec.task().placement().constraints();
-    return NodeLabels.admits(node, constraints)
-        && constraints.stream().allMatch(each -> each.matches(node));
-  }
-
   private static List<NodeId> allowed(State state, List<Slot> group) {
     return state.nodes().stream()
-        .map(node -> VolumeHomes.node(state, node.id()))
+        .map(node -> DataPolicies.node(state, node.id()))
         .filter(Objects::nonNull)
-        .filter(node -> group.stream().allMatch(slot -> allows(slot.service.spec(), node)))
+        .filter(
+            node -> group.stream().allMatch(slot -> DataPolicies.allows(slot.service.spec(), node)))
         .map(Node::id)
         .toList();
   }
@@ -171,7 +163,7 @@ public final class VolumeNeighbors {
       return Optional.empty();
     }
     String outcome =
-        VolumeHomes.isRequired(state, service.id(), service.spec())
+        DataPolicies.isRequired(state, service.id(), service.spec())
             ? ", so a task may wait for its data"
             : ", so a task may start without its data";
     List<Slot> group = group(state, first);
@@ -210,8 +202,8 @@ public final class VolumeNeighbors {
     if (service == null
         || !isWithin(tx, service, MAX_DEPLOYMENT)
         || !VolumeCopies.areTracked(tx)
-        || !VolumeHomes.isRequired(tx, task)
-        || StartConditions.checked(tx, task).isEmpty()) {
+        || !DataPolicies.isRequired(tx, task)
+        || VolumeName.checked(tx, task).isEmpty()) {
       return false;
     }
     List<Service> stack = stackOf(tx, service);

@@ -33,7 +33,7 @@ public final class VolumeNotices {
         .filter(mount -> mount.type() == Mount.MountType.BIND && !mount.readOnly())
         .filter(mount -> !NO_DATA.matcher(String.valueOf(mount.source())).matches())
         .filter(mount -> !SharedStorage.isDeclared(spec, mount))
-        .filter(mount -> canMove(spec) && VolumeHomes.isRequired(state, service.id(), spec))
+        .filter(mount -> canMove(spec) && DataPolicies.isRequired(state, service.id(), spec))
         .map(
             mount ->
                 new Notice(

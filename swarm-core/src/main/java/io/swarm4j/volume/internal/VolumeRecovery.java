@@ -99,21 +99,16 @@ public final class VolumeRecovery {
     }
   }
 
-  /** Records that a task writes to a copy, and cannot have known what the lost revisions said. */
-  static void written(Transaction tx, Volume copy) {
-    VolumeCopies.update(tx, copy, facts -> facts.withWrittenAfter(LostRevisions.of(tx).gaps()));
-  }
-
   /**
    * Checks whether a task should not be placed until the nodes have reported their volumes after a
    * restore. That applies if its copy is known to be outdated, or if it requires its data.
    */
   public static boolean awaitsNewerCopy(State state, Task task) {
     return LostRevisions.of(state).awaitsNodes()
-        && StartConditions.checked(state, task).stream()
+        && VolumeName.checked(state, task).stream()
             .anyMatch(
                 name ->
-                    VolumeHomes.isRequired(state, task)
+                    DataPolicies.isRequired(state, task)
                         || SlotData.of(state, name, false).copies().stream()
                             .anyMatch(
                                 copy ->
@@ -123,10 +118,10 @@ public final class VolumeRecovery {
   }
 
   private static void keptRunning(Transaction tx, Task task) {
-    for (VolumeName name : StartConditions.checked(tx, task)) {
-      Volume own = name.isWritten() ? VolumeClaims.own(tx, name) : null;
+    for (VolumeName name : VolumeName.checked(tx, task)) {
+      Volume own = name.isWritten() ? ClaimLookup.own(tx, name) : null;
       if (own != null && own.home().equals(task.nodeId())) {
-        written(tx, own);
+        VolumeCopies.written(tx, own);
       } else if (own != null) {
         VolumeCopies.doubt(tx, own, VolumeCopies.number(task.slot()), Doubt.DIVERGED);
       }
@@ -150,7 +145,7 @@ public final class VolumeRecovery {
     for (Volume volume : tx.volumes()) {
       if (volume.home().equals(manifest.node())
           && isOlder(VolumeCopies.of(tx, volume), manifest.revision())) {
-        Set<Integer> slots = kept.getOrDefault(UnrecordedVolumes.key(tx, volume), Set.of());
+        Set<Integer> slots = kept.getOrDefault(HeldVolumes.key(tx, volume), Set.of());
         VolumeCopies.writers(tx, volume).stream()
             .filter(slot -> !slots.contains(slot))
             .forEach(slot -> VolumeCopies.doubt(tx, volume, slot, Doubt.OUTDATED));
@@ -159,11 +154,11 @@ public final class VolumeRecovery {
   }
 
   private static void recover(Transaction tx, Node node, Entry entry, long revision, Gap gap) {
-    String scope = UnrecordedVolumes.scopeName(tx, entry.volume());
+    String scope = HeldVolumes.scopeName(tx, entry.volume());
     if (scope == null) {
       return;
     }
-    Volume here = VolumeClaims.on(tx, scope, entry.volume().name(), node);
+    Volume here = ClaimLookup.on(tx, scope, entry.volume().name(), node);
     boolean recorded = tx.volume(here.id()) != null;
     CopyFacts stored = VolumeCopies.of(tx, here);
     boolean releasedSince =

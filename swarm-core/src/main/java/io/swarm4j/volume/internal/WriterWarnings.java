@@ -35,7 +35,7 @@ public final class WriterWarnings {
               + " names the volume "
               + volume
               + ", whose data stays on one node unless you have created that volume on shared storage; to let another node take over, mount a share"
-              + (service != null && VolumeHomes.isRequired(state, service.id(), spec)
+              + (service != null && DataPolicies.isRequired(state, service.id(), spec)
                   ? ""
                   : ", and to make the task wait for its node, set the label swarm4j.moves.local-data to requires")
               + (TaskGrants.areStored(state)

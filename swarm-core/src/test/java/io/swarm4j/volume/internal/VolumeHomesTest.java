@@ -101,10 +101,11 @@ class VolumeHomesTest {
     Service with = service("", "data");
     Service without = Service.create(ids.service(), spec(""));
 
-    assertThat(VolumeHomes.hasLocalDataInAnySpec(with)).isTrue();
-    assertThat(VolumeHomes.hasLocalDataInAnySpec(with.withNewSpec(spec(""), 5, Set.of()))).isTrue();
+    assertThat(DataPolicies.hasLocalDataInAnySpec(with)).isTrue();
+    assertThat(DataPolicies.hasLocalDataInAnySpec(with.withNewSpec(spec(""), 5, Set.of())))
+        .isTrue();
     assertThat(
-            VolumeHomes.hasLocalDataInAnySpec(without.withNewSpec(spec("requires"), 5, Set.of())))
+            DataPolicies.hasLocalDataInAnySpec(without.withNewSpec(spec("requires"), 5, Set.of())))
         .isFalse();
   }
 
@@ -152,7 +153,7 @@ class VolumeHomesTest {
             false));
     Service db = tx.in("acme").put(Service.create(ids.service(), spec(policy, "data")));
 
-    assertThat(VolumeHomes.isRequired(tx, db.id(), db.spec())).isEqualTo(required);
+    assertThat(DataPolicies.isRequired(tx, db.id(), db.spec())).isEqualTo(required);
   }
 
   @ParameterizedTest
@@ -206,11 +207,11 @@ class VolumeHomesTest {
     Node unknown = node(NodeState.UNKNOWN);
     NodeDescription notice = RestartNotice.add(NodeDescription.UNKNOWN, Duration.ofMinutes(1));
 
-    assertThat(VolumeHomes.isExpectedBack(unknown)).isTrue();
-    assertThat(VolumeHomes.isExpectedBack(node(NodeState.READY).withDescription(notice))).isTrue();
-    assertThat(VolumeHomes.isExpectedBack(node(NodeState.READY))).isFalse();
+    assertThat(DataPolicies.isExpectedBack(unknown)).isTrue();
+    assertThat(DataPolicies.isExpectedBack(node(NodeState.READY).withDescription(notice))).isTrue();
+    assertThat(DataPolicies.isExpectedBack(node(NodeState.READY))).isFalse();
     assertThat(
-            VolumeHomes.isExpectedBack(
+            DataPolicies.isExpectedBack(
                 unknown.withSpec(unknown.spec().withAvailability(Availability.DRAIN))))
         .isFalse();
   }
@@ -221,9 +222,9 @@ class VolumeHomesTest {
     Task moved = task(db, second, TaskState.FAILED);
     volume("data", second, "db", false, moved.id());
 
-    assertThat(VolumeHomes.awayFromData(tx, moved))
+    assertThat(VolumeFindings.awayFromData(tx, moved))
         .isEqualTo("it started without its data: volume data stayed on node w0");
-    assertThat(VolumeHomes.awayFromData(tx, task(db, second, TaskState.RUNNING))).isEmpty();
+    assertThat(VolumeFindings.awayFromData(tx, task(db, second, TaskState.RUNNING))).isEmpty();
   }
 
   @ParameterizedTest

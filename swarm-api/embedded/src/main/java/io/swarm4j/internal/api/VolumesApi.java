@@ -13,6 +13,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.VolumeAcceptance;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeClaims;
 import io.swarm4j.volume.internal.VolumeProbes;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
@@ -29,20 +30,21 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
 
   @Override
   public List<Volume> list() {
-    return VolumeCatalog.all(engine.view()).stream()
+    return VolumeClaims.recordedOrInferred(engine.view()).stream()
         .sorted(Comparator.comparing(Volume::name).thenComparing(Volume::hostname))
         .toList();
   }
 
   @Override
   public Volume get(String volume) {
-    return Lookup.TO_READ.volume(VolumeCatalog.all(engine.view()), volume);
+    return Lookup.TO_READ.volume(VolumeClaims.recordedOrInferred(engine.view()), volume);
   }
 
   @Override
   public Account explain(String volume) {
     View view = engine.view();
-    return VolumeExplainer.account(view, Lookup.TO_READ.volume(VolumeCatalog.all(view), volume));
+    return VolumeExplainer.account(
+        view, Lookup.TO_READ.volume(VolumeClaims.recordedOrInferred(view), volume));
   }
 
   @Override
@@ -72,7 +74,9 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
           // derives the volumes from the existing tasks. The error then explains why the volume
           // cannot be removed, instead of saying that it does not exist.
           List<Volume> all =
-              VolumeCatalog.isStored(tx) ? tx.volumes() : VolumeCatalog.all(engine.known());
+              VolumeCatalog.isStored(tx)
+                  ? tx.volumes()
+                  : VolumeClaims.recordedOrInferred(engine.known());
           Volume found = Lookup.TO_CHANGE.volume(all, volume);
           VolumeCatalog.release(tx, found);
           if (withData) {

@@ -10,6 +10,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeFindings;
 import io.swarm4j.volume.internal.VolumeHomes;
@@ -104,7 +105,7 @@ public final class VolumeExplainer {
    * one that holds its volume data.
    */
   static List<Problem> awayFromData(View view, Service service) {
-    if (!VolumeHomes.hasLocalData(service.spec())) {
+    if (!DataPolicies.hasLocalData(service.spec())) {
       return List.of();
     }
     return view.tasksOf(service.id()).stream()
@@ -117,7 +118,7 @@ public final class VolumeExplainer {
                     view.nameOf(task),
                     task.state(),
                     null,
-                    VolumeHomes.awayFromData(view, task)))
+                    VolumeFindings.awayFromData(view, task)))
         .filter(problem -> !problem.text().isEmpty())
         .toList();
   }

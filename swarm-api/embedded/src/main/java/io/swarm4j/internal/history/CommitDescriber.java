@@ -20,7 +20,7 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Rewind;
 import io.swarm4j.store.history.Step;
-import io.swarm4j.volume.internal.VolumeHomes;
+import io.swarm4j.volume.internal.VolumeFindings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -80,7 +80,7 @@ public final class CommitDescriber {
         for (Volume.Claim claim : without(volume, (Volume) change.before())) {
           if (claim.movedBy() != null) {
             leftBehind.merge(
-                claim.movedBy(), VolumeHomes.leftBehind(claim), (a, b) -> a + ", " + b);
+                claim.movedBy(), VolumeFindings.leftBehind(claim), (a, b) -> a + ", " + b);
           }
         }
       }

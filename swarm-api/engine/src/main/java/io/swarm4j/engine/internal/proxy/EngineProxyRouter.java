@@ -18,6 +18,7 @@ import io.swarm4j.model.BuiltInNetworks;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeClaims;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -152,7 +153,7 @@ public final class EngineProxyRouter implements Outlet {
     }
     return path.size() == 2
         && Set.of("GET", "DELETE").contains(method)
-        && VolumeCatalog.all(swarm.knownView()).stream()
+        && VolumeClaims.recordedOrInferred(swarm.knownView()).stream()
             .anyMatch(each -> VolumeCatalog.hasName(each, path.get(1)));
   }
 

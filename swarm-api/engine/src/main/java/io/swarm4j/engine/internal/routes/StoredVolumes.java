@@ -15,6 +15,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.store.internal.ScopePolicies;
 import io.swarm4j.volume.internal.ClaimedVolumes;
 import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeClaims;
 import io.swarm4j.volume.internal.VolumeCopies;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +51,7 @@ final class StoredVolumes {
     swarm = access.isManager() && !access.seat().isLeaderless() ? access.joined() : null;
     view = swarm == null ? View.EMPTY : swarm.view();
     self = access.seat().nodeId();
-    all = swarm == null ? List.of() : VolumeCatalog.all(view);
+    all = swarm == null ? List.of() : VolumeClaims.recordedOrInferred(view);
     claimed = new ClaimedVolumes(view);
   }
 
