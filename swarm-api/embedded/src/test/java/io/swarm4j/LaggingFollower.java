@@ -50,7 +50,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.volume.internal.VolumeCopies;
-import io.swarm4j.volume.internal.VolumeFeed;
+import io.swarm4j.volume.internal.VolumeProbes;
 import io.swarm4j.write.internal.Forwarder;
 import io.swarm4j.write.internal.LeaderLink;
 import io.swarm4j.write.internal.RequestContext;
@@ -142,8 +142,7 @@ public final class LaggingFollower implements AutoCloseable {
   /** Stands in for the agents, and answers that each volume for which the swarm asks exists. */
   private void confirmVolumes(Commit commit) {
     for (Node node : commit.after().nodes()) {
-      for (VolumeManifest.Probe probe :
-          new VolumeFeed().manifest(commit.after(), node.id()).probes()) {
+      for (VolumeManifest.Probe probe : VolumeProbes.open(commit.after(), node.id())) {
         VolumeReport report =
             new VolumeReport(null, List.of(), List.of(new VolumeReport.Answer(probe, true)));
         leading

@@ -153,7 +153,9 @@ final class VolumeInventory {
             .distinct()
             .sorted(
                 Comparator.comparing((Volumes.Held volume) -> volume.scope() == null)
-                    .thenComparing(Volumes.Held::toString))
+                    .thenComparing(
+                        Volumes.Held::scope, Comparator.nullsLast(Comparator.naturalOrder()))
+                    .thenComparing(Volumes.Held::name))
             .limit(MAX_VOLUMES)
             .toList();
   }

@@ -76,7 +76,7 @@ final class AssignmentRouter {
       }
     }
     if (VolumeCopies.areTracked(view)) {
-      session.setManifest(volumes.manifest(view, session.node));
+      volumes.begin(view, session.manifests);
     }
     session.sendAll(all);
   }
@@ -84,10 +84,10 @@ final class AssignmentRouter {
   void committed(Commit commit) {
     Set<Session> touched = new LinkedHashSet<>();
     VolumeFeed.Affected affected = volumes.follow(commit);
-    for (NodeId node : affected.nodes()) {
+    for (NodeId node : affected.volumes().keySet()) {
       Session session = sessions.of(node);
       if (session != null) {
-        session.setManifest(volumes.manifest(commit.after(), node));
+        volumes.update(commit.after(), session.manifests, affected);
         touched.add(session);
       }
     }

@@ -1,15 +1,14 @@
 package io.swarm4j.dispatcher;
 
 import io.swarm4j.agent.internal.SoleProcess;
-import io.swarm4j.agent.internal.VolumeManifest;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.time.Timer;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.volume.internal.ManifestSender;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node's session with the leader, including the assignment changes that have not been sent yet.
@@ -35,8 +33,7 @@ final class Session {
   final Map<Long, StreamSwitch.Listener> streams = new ConcurrentHashMap<>();
 
   private long sequence;
-  private @Nullable VolumeManifest manifest;
-  private @Nullable Payload unsentManifest;
+  final ManifestSender manifests;
   MonotonicTime lastContact;
 
   /** Whether the node has announced that it is stopping its tasks in order to shut down. */
@@ -56,6 +53,7 @@ final class Session {
   Session(long id, NodeId node, Consumer<ToNode> out, MonotonicTime now) {
     this.id = id;
     this.node = node;
+    this.manifests = new ManifestSender(node);
     this.out = out;
     this.lastContact = now;
   }
@@ -84,7 +82,8 @@ final class Session {
 
   /** Sends the buffered assignment updates and removals in one message, if there are any. */
   void flush() {
-    if (!updates.isEmpty() || !removals.isEmpty() || unsentManifest != null) {
+    Payload manifest = manifests.take();
+    if (!updates.isEmpty() || !removals.isEmpty() || manifest != null) {
       send(
           new ToNode.Assignments(
               id,
@@ -92,8 +91,7 @@ final class Session {
               false,
               List.copyOf(updates.values()),
               List.copyOf(removals),
-              unsentManifest));
-      unsentManifest = null;
+              manifest));
       updates.clear();
       removals.clear();
     }
@@ -103,17 +101,6 @@ final class Session {
   void sendAll(List<Assignment> all) {
     updates.clear();
     removals.clear();
-    send(new ToNode.Assignments(id, sequence++, true, all, List.of(), unsentManifest));
-    unsentManifest = null;
-  }
-
-  /** Adds the records of the node's volumes to the next assignments, unless the node has them. */
-  void setManifest(VolumeManifest latest) {
-    if (manifest == null
-        || !manifest.entries().equals(latest.entries())
-        || !manifest.probes().equals(latest.probes())) {
-      manifest = latest;
-      unsentManifest = Encoded.of(VolumeManifest.class, latest);
-    }
+    send(new ToNode.Assignments(id, sequence++, true, all, List.of(), manifests.take()));
   }
 }

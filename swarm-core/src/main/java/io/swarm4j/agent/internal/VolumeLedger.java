@@ -83,12 +83,19 @@ public final class VolumeLedger implements AutoCloseable {
   }
 
   private void setManifest(VolumeManifest latest) {
-    manifest = latest;
-    entries.clear();
+    List<Held> removed = latest.removed();
+    if (removed == null) {
+      entries.clear();
+    } else {
+      removed.forEach(entries::remove);
+    }
     latest.entries().forEach(entry -> entries.put(entry.volume(), entry));
+    manifest =
+        new VolumeManifest(
+            latest.node(), latest.revision(), List.copyOf(entries.values()), latest.probes());
   }
 
-  /** Takes over the leader's manifest. */
+  /** Takes over the leader's manifest, or the changes to it. */
   public synchronized void receive(VolumeManifest latest) {
     if (manifest != null && !manifest.node().equals(latest.node())) {
       notes.clear();

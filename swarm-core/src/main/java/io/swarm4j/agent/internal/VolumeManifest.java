@@ -2,17 +2,35 @@ package io.swarm4j.agent.internal;
 
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.Volume.Claim;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The swarm's records of all volumes on one node. The leader sends the manifest whenever it
- * changes, and the node keeps it in its {@link VolumeLedger}.
+ * The swarm's records of all volumes on one node. The leader sends the manifest at the start of a
+ * session and whenever it changes, and the node keeps it in its {@link VolumeLedger}.
  *
  * @param revision the revision at which the entries were current
  * @param probes the volumes for which the node must check now whether they exist
+ * @param removed null for a complete manifest. Otherwise the manifest has only the entries that
+ *     have changed since the session's previous manifest, and this list has the volumes that are
+ *     gone
  */
-public record VolumeManifest(NodeId node, long revision, List<Entry> entries, List<Probe> probes) {
+public record VolumeManifest(
+    NodeId node,
+    long revision,
+    List<Entry> entries,
+    List<Probe> probes,
+    @SinceLevel(VolumeManifest.LEVEL_OF_CHANGES) @Nullable List<Held> removed) {
+  /** The feature level from which nodes understand a manifest that has only the changes. */
+  public static final int LEVEL_OF_CHANGES = 11;
+
+  /** Creates a complete manifest. */
+  public VolumeManifest(NodeId node, long revision, List<Entry> entries, List<Probe> probes) {
+    this(node, revision, entries, probes, null);
+  }
+
   /**
    * The records of one volume.
    *

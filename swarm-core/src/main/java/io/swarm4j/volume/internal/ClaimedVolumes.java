@@ -53,7 +53,7 @@ public final class ClaimedVolumes {
         .contains(name);
   }
 
-  private static Stream<String> sources(Service service) {
+  static Stream<String> sources(Service service) {
     return service.spec().task().container().mounts().stream()
         .filter(Mount::isLocalData)
         .map(Mount::source);

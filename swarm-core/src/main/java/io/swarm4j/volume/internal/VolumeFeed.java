@@ -1,9 +1,6 @@
 package io.swarm4j.volume.internal;
 
-import io.swarm4j.agent.internal.VolumeManifest;
 import io.swarm4j.agent.internal.VolumeNeeds;
-import io.swarm4j.model.Mount;
-import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
@@ -21,13 +18,13 @@ import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.store.internal.VolumeIndex;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,39 +33,72 @@ import org.jspecify.annotations.Nullable;
  * commit changes that. An instance serves one term of leadership, on the manager's loop.
  */
 public final class VolumeFeed {
-  private static final Affected NOTHING = new Affected(Set.of(), List.of());
+  private static final Affected NOTHING = new Affected(Map.of(), false, List.of());
 
   /** The conditions that were last sent for each task with local volumes that has yet to start. */
   private final Map<TaskId, VolumeNeeds> unstarted = new LinkedHashMap<>();
 
-  private @Nullable Map<NodeId, Set<VolumeId>> byNode;
+  private @Nullable Index index;
 
-  /** The nodes whose manifests may have changed, and the tasks whose conditions have changed. */
-  public record Affected(Set<NodeId> nodes, List<Task> tasks) {}
+  /**
+   * What a commit may have changed.
+   *
+   * @param volumes the nodes whose manifests may have changed, each with the affected volumes
+   * @param complete whether those nodes need complete manifests
+   * @param tasks the tasks whose conditions have changed
+   */
+  public record Affected(Map<NodeId, Set<VolumeId>> volumes, boolean complete, List<Task> tasks) {}
 
-  public VolumeManifest manifest(View view, NodeId node) {
-    ClaimedVolumes claimed = new ClaimedVolumes(view);
-    List<VolumeManifest.Entry> entries =
-        on(view, node).stream()
-            .map(view::volume)
-            .filter(Objects::nonNull)
-            .map(
-                volume ->
-                    new VolumeManifest.Entry(
-                        HeldVolumes.key(view, volume),
-                        volume.claims(),
-                        VolumeCopies.of(view, volume),
-                        claimed.contains(volume)))
-            .toList();
-    return new VolumeManifest(node, view.revision(), entries, VolumeProbes.open(view, node));
+  /** The volumes of each node, and those that each service has ever used. */
+  private static final class Index {
+    final Map<NodeId, Set<VolumeId>> byNode = new HashMap<>();
+    final Map<List<String>, Set<VolumeId>> byUser = new HashMap<>();
+
+    void add(View view, Volume volume) {
+      byNode.computeIfAbsent(volume.home(), first -> new TreeSet<>()).add(volume.id());
+      users(view, volume)
+          .forEach(user -> byUser.computeIfAbsent(user, first -> new TreeSet<>()).add(volume.id()));
+    }
+
+    void remove(View view, Volume volume) {
+      BiFunction<Object, Set<VolumeId>, @Nullable Set<VolumeId>> without =
+          (key, ids) -> ids.remove(volume.id()) && ids.isEmpty() ? null : ids;
+      byNode.computeIfPresent(volume.home(), without);
+      users(view, volume).forEach(user -> byUser.computeIfPresent(user, without));
+    }
+
+    Set<VolumeId> usedBy(Service service) {
+      return byUser.getOrDefault(
+          List.of(service.scope(), service.name().toLowerCase(Locale.ROOT)), Set.of());
+    }
+
+    private static Stream<List<String>> users(View view, Volume volume) {
+      return VolumeCopies.of(view, volume).users().keySet().stream()
+          .map(user -> List.of(volume.scope(), user));
+    }
   }
 
-  private Set<VolumeId> on(View view, NodeId node) {
-    if (byNode == null) {
-      byNode = new HashMap<>();
-      view.volumes().forEach(volume -> on(view, volume.home()).add(volume.id()));
+  /** Prepares the first manifest of a session. */
+  public void begin(View view, ManifestSender sender) {
+    sender.begin(view, index(view).byNode.getOrDefault(sender.node(), Set.of()));
+  }
+
+  /** Prepares the manifest of a session whose node a commit has affected. */
+  public void update(View view, ManifestSender sender, Affected affected) {
+    if (affected.complete() || !sender.hasBegun()) {
+      begin(view, sender);
+    } else {
+      sender.update(view, affected.volumes().getOrDefault(sender.node(), Set.of()));
     }
-    return byNode.computeIfAbsent(node, first -> new TreeSet<>());
+  }
+
+  private Index index(View view) {
+    if (index == null) {
+      Index built = new Index();
+      view.volumes().forEach(volume -> built.add(view, volume));
+      index = built;
+    }
+    return index;
   }
 
   /** Returns the encoded conditions for a task's assignment, or null if the task has none. */
@@ -91,15 +121,17 @@ public final class VolumeFeed {
   public Affected follow(Commit commit) {
     View view = commit.after();
     if (!VolumeCopies.areTracked(view)) {
-      byNode = null;
+      index = null;
       return NOTHING;
     }
-    Set<NodeId> nodes = new LinkedHashSet<>();
+    Map<NodeId, Set<VolumeId>> volumes = new LinkedHashMap<>();
+    boolean complete = false;
     boolean mayChangeNeeds = false;
     for (Change change : commit.changes()) {
       if (!(change.latest() instanceof Task task)) {
         mayChangeNeeds |= !(change.latest() instanceof StoredRecord record) || record.isReserved();
-        collectNodes(view, change, nodes);
+        complete |= VolumeCopies.beginsToTrack(change);
+        collect(commit, change, volumes);
       } else if (!unstarted.isEmpty() && (change.after() == null || !mayStart(task))) {
         unstarted.remove(task.id());
       }
@@ -112,44 +144,53 @@ public final class VolumeFeed {
                 .filter(Objects::nonNull)
                 .filter(task -> !StartConditions.of(view, task).equals(unstarted.get(task.id())))
                 .toList();
-    return new Affected(nodes, tasks);
+    return new Affected(volumes, complete, tasks);
   }
 
-  private void collectNodes(View view, Change change, Set<NodeId> nodes) {
+  private void collect(Commit commit, Change change, Map<NodeId, Set<VolumeId>> volumes) {
+    View view = commit.after();
     if (change.latest() instanceof Volume volume) {
-      nodes.add(volume.home());
-      if (change.after() == null) {
-        on(view, volume.home()).remove(volume.id());
-      } else {
-        on(view, volume.home()).add(volume.id());
-      }
+      changed(commit, volume.id(), volumes);
     } else if (change.latest() instanceof StoredRecord record) {
       if (record.kind().equals(VolumeProbes.RECORDS.kind())) {
-        nodes.add(VolumeProbes.read(record).node());
+        on(VolumeProbes.read(record).node(), volumes);
       } else if (record.kind().equals(VolumeCopies.RECORDS.kind())) {
-        Optional.ofNullable(view.volume(VolumeId.parse(record.name())))
-            .map(Volume::home)
-            .ifPresent(nodes::add);
+        changed(commit, VolumeId.parse(record.name()), volumes);
       }
     } else if (change.latest() instanceof Service service) {
-      List<Mount> before = mounts(change.before());
-      List<Mount> after = mounts(change.after());
+      List<String> before = sources(change.before());
+      List<String> after = sources(change.after());
       if (!before.equals(after)) {
-        Stream.concat(before.stream(), after.stream())
-            .filter(Mount::isLocalData)
-            .flatMap(mount -> VolumeIndex.named(view, service.scope(), mount.source()).stream())
-            .forEach(volume -> nodes.add(volume.home()));
+        // The name of a volume may be a template, which only the service's own volumes match.
+        Stream.concat(
+                Stream.concat(before.stream(), after.stream())
+                    .flatMap(source -> VolumeIndex.named(view, service.scope(), source).stream()),
+                index(view).usedBy(service).stream().map(view::volume).filter(Objects::nonNull))
+            .forEach(volume -> on(volume.home(), volumes).add(volume.id()));
       }
     } else if (VolumeCopies.beginsToTrack(change)) {
-      view.nodes().forEach(node -> nodes.add(node.id()));
-    } else if (change.after() == null && change.before() instanceof Node node && byNode != null) {
-      byNode.remove(node.id());
+      view.nodes().forEach(node -> on(node.id(), volumes));
     }
   }
 
-  private static List<Mount> mounts(@Nullable StoreObject object) {
-    return object instanceof Service service
-        ? service.spec().task().container().mounts()
-        : List.of();
+  private void changed(Commit commit, VolumeId id, Map<NodeId, Set<VolumeId>> volumes) {
+    Volume before = commit.before().volume(id);
+    Volume after = commit.after().volume(id);
+    if (before != null) {
+      index(commit.after()).remove(commit.before(), before);
+      on(before.home(), volumes).add(id);
+    }
+    if (after != null) {
+      index(commit.after()).add(commit.after(), after);
+      on(after.home(), volumes).add(id);
+    }
+  }
+
+  private static Set<VolumeId> on(NodeId node, Map<NodeId, Set<VolumeId>> volumes) {
+    return volumes.computeIfAbsent(node, first -> new TreeSet<>());
+  }
+
+  private static List<String> sources(@Nullable StoreObject object) {
+    return object instanceof Service service ? ClaimedVolumes.sources(service).toList() : List.of();
   }
 }

@@ -45,7 +45,7 @@ public final class VolumeProbes {
   }
 
   /** Returns the questions that a node has yet to answer. */
-  static List<VolumeManifest.Probe> open(State state, NodeId node) {
+  public static List<VolumeManifest.Probe> open(State state, NodeId node) {
     return RECORDS.all(state).stream()
         .filter(record -> isOpen(record, node))
         .map(VolumeProbes::probe)

@@ -79,7 +79,7 @@ public final class ScopeQuotas {
   static QuotaUsage usage(State whole, Scope scope, Eligibility eligibility) {
     return new QuotaUsage(
         whole,
-        new ScopeQuotas(whole, scope, List.of(), eligibility).members(Change::after),
+        new ScopeQuotas(whole, scope, List.of(), eligibility).members(Change::after, true),
         eligibility);
   }
 
@@ -89,10 +89,11 @@ public final class ScopeQuotas {
         requireCountable((Service) change.before(), service);
       }
     }
-    QuotaUsage after = new QuotaUsage(state, members(Change::after), eligibility);
     Map<Resource, Long> limits = scope.quota().limits();
+    boolean withVolumes = limits.containsKey(Resource.VOLUMES);
+    QuotaUsage after = new QuotaUsage(state, members(Change::after, withVolumes), eligibility);
     if (limits.entrySet().stream().anyMatch(most -> after.of(most.getKey()) > most.getValue())) {
-      QuotaUsage before = new QuotaUsage(state, members(Change::before), eligibility);
+      QuotaUsage before = new QuotaUsage(state, members(Change::before, withVolumes), eligibility);
       limits.forEach(
           (resource, most) -> checkLimit(resource, most, before.of(resource), after.of(resource)));
     }
@@ -157,11 +158,18 @@ public final class ScopeQuotas {
    * or after the changes that are being checked.
    *
    * @param side {@code Change::before} or {@code Change::after}
+   * @param withVolumes whether to include the volumes, of which removed stacks may have left many
    */
-  private Collection<StoreObject> members(Function<Change, @Nullable StoreObject> side) {
+  private Collection<StoreObject> members(
+      Function<Change, @Nullable StoreObject> side, boolean withVolumes) {
     State own = state.in(scope.name());
     Map<Id, StoreObject> members = new LinkedHashMap<>();
-    Stream.of(own.services(), own.networks(), own.secrets(), own.configs(), own.volumes())
+    Stream.of(
+            own.services(),
+            own.networks(),
+            own.secrets(),
+            own.configs(),
+            withVolumes ? own.volumes() : List.<StoreObject>of())
         .flatMap(List::stream)
         .forEach(object -> members.put(object.id(), object));
     changes.forEach(change -> members.compute(change.id(), (id, old) -> side.apply(change)));
