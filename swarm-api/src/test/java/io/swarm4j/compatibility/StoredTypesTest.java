@@ -11,6 +11,7 @@ import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.history.Chunk;
 import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.VolumeProbes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,6 +53,7 @@ class StoredTypesTest {
     Map<String, Class<?>> roots = new TreeMap<>();
     roots.put("history.chunk", Chunk.class);
     roots.put("log", LogEntry.class);
+    roots.put("record.last-slots", LastSlots.Stops.class);
     roots.put("record.lost-revisions", LostRevisions.class);
     roots.put("record.queued-request", QueuedRequest.class);
     roots.put("record.volume-probe", VolumeProbes.Question.class);

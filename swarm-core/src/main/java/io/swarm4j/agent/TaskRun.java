@@ -4,6 +4,7 @@ import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.OwnEnd;
 import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.DisconnectPolicy;
@@ -193,6 +194,7 @@ final class TaskRun {
       } else {
         advance();
         files.refresh();
+        foundImageVolumes(status.container());
       }
     } catch (RuntimeException fault) {
       // Fail only this task, so that the other assignments in the message are still applied.
@@ -239,6 +241,10 @@ final class TaskRun {
             && FenceLabels.isSingleWriter(latest.service())) {
           then(running.start(), this::foundVolumes);
         }
+        if (running instanceof VolumeUser
+            && !latest.service().task().container().mounts().isEmpty()) {
+          var unused = running.start().thenAcceptAsync(this::foundImageVolumes, loop);
+        }
       }
       replaceAtDefect(running);
     }
@@ -261,6 +267,20 @@ final class TaskRun {
       status = status.withContainer(running);
       watch(Objects.requireNonNull(container));
       files.refresh();
+    }
+  }
+
+  /** Reports the image's volumes if the leader lacks them, as it does below their feature level. */
+  private void foundImageVolumes(@Nullable ContainerStatus running) {
+    ContainerStatus known = status.container();
+    ContainerStatus stored = assignment().task().status().container();
+    if (running != null
+        && known != null
+        && stored != null
+        && !isOver()
+        && !stored.imageVolumes().equals(running.imageVolumes())
+        && !running.imageVolumes().isEmpty()) {
+      report(status.withContainer(known.withImageVolumes(running.imageVolumes())));
     }
   }
 

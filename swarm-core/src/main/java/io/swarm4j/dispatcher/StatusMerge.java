@@ -1,5 +1,6 @@
 package io.swarm4j.dispatcher;
 
+import io.swarm4j.agent.internal.ImageVolumes;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
@@ -89,6 +90,12 @@ final class StatusMerge {
     } else if (task.status().marks().contains(Mark.PREEMPTED)
         && Objects.equals(merged.reason(), task.status().reason())) {
       merged = TaskEnds.marked(merged, Mark.PREEMPTED); // The node repeats only the reason.
+    }
+    TaskStatus.ContainerStatus container = merged.container();
+    if (container != null
+        && !container.imageVolumes().isEmpty()
+        && tx.cluster().featureLevel() < ImageVolumes.LEVEL) {
+      merged = merged.withContainer(container.withImageVolumes(List.of()));
     }
     if (!merged.equals(task.status())) {
       tx.put(task.withStatus(merged));

@@ -257,6 +257,8 @@ public record TaskStatus(
    *     the task has completed with a result
    * @param localVolumes the targets of the mounts whose volumes exist only on the task's node, or
    *     null if the node has not checked that. Nodes check the volumes of single writers
+   * @param imageVolumes the paths below the task's mounts at which the image declares a volume of
+   *     its own. The list is empty if the node does not know of any
    */
   public record ContainerStatus(
       String id,
@@ -266,9 +268,34 @@ public record TaskStatus(
       @Nullable Ip address,
       List<PayloadVersion> payloads,
       @Nullable Payload result,
-      @Nullable List<String> localVolumes) {
+      @Nullable List<String> localVolumes,
+      @SinceLevel(value = 11, instead = SinceLevel.NOTHING) List<String> imageVolumes) {
     /**
-     * Creates a container status. Null ports and payloads are treated as empty.
+     * Creates a container status. Null ports, payloads and image volumes are treated as empty.
+     *
+     * @param id the id that the runtime assigned
+     * @param pid the process id, or 0 if there is none
+     * @param exitCode the exit code, or null until the program has exited
+     * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
+     * @param address the address at which the node reaches the task, or null if it uses the
+     *     addresses of the task's network attachments
+     * @param payloads the versions of the secrets and configs that the task currently has
+     * @param result the value that the task's code passed to {@code JvmTask.result}, or null unless
+     *     the task has completed with a result
+     * @param localVolumes the targets of the mounts whose volumes exist only on the task's node, or
+     *     null if the node has not checked that. Nodes check the volumes of single writers
+     * @param imageVolumes the paths below the task's mounts at which the image declares a volume
+     * @since 0.11.0
+     */
+    public ContainerStatus {
+      exposedPorts = Copies.list(exposedPorts);
+      payloads = Copies.list(payloads);
+      localVolumes = localVolumes == null ? null : List.copyOf(localVolumes);
+      imageVolumes = Copies.list(imageVolumes);
+    }
+
+    /**
+     * Creates a container status that says nothing about the image's volumes.
      *
      * @param id the id that the runtime assigned
      * @param pid the process id, or 0 if there is none
@@ -283,10 +310,27 @@ public record TaskStatus(
      *     null if the node has not checked that. Nodes check the volumes of single writers
      * @since 0.9.0
      */
-    public ContainerStatus {
-      exposedPorts = Copies.list(exposedPorts);
-      payloads = Copies.list(payloads);
-      localVolumes = localVolumes == null ? null : List.copyOf(localVolumes);
+    public ContainerStatus(
+        String id,
+        long pid,
+        @Nullable Integer exitCode,
+        List<Integer> exposedPorts,
+        @Nullable Ip address,
+        List<PayloadVersion> payloads,
+        @Nullable Payload result,
+        @Nullable List<String> localVolumes) {
+      this(id, pid, exitCode, exposedPorts, address, payloads, result, localVolumes, List.of());
+    }
+
+    /**
+     * {@return a copy of this status with the given volumes of the image}
+     *
+     * @param paths the paths below the task's mounts at which the image declares a volume
+     * @since 0.11.0
+     */
+    public ContainerStatus withImageVolumes(List<String> paths) {
+      return new ContainerStatus(
+          id, pid, exitCode, exposedPorts, address, payloads, result, localVolumes, paths);
     }
 
     /**
@@ -323,7 +367,7 @@ public record TaskStatus(
      */
     public ContainerStatus withLocalVolumes(@Nullable List<String> targets) {
       return new ContainerStatus(
-          id, pid, exitCode, exposedPorts, address, payloads, result, targets);
+          id, pid, exitCode, exposedPorts, address, payloads, result, targets, imageVolumes);
     }
 
     /**
@@ -355,7 +399,7 @@ public record TaskStatus(
      */
     public ContainerStatus withResult(@Nullable Payload answer) {
       return new ContainerStatus(
-          id, pid, exitCode, exposedPorts, address, payloads, answer, localVolumes);
+          id, pid, exitCode, exposedPorts, address, payloads, answer, localVolumes, imageVolumes);
     }
 
     /**
@@ -408,7 +452,7 @@ public record TaskStatus(
      */
     public ContainerStatus withExitCode(@Nullable Integer code) {
       return new ContainerStatus(
-          id, pid, code, exposedPorts, address, payloads, result, localVolumes);
+          id, pid, code, exposedPorts, address, payloads, result, localVolumes, imageVolumes);
     }
 
     /**
@@ -420,7 +464,15 @@ public record TaskStatus(
      */
     public ContainerStatus withAddress(@Nullable Ip newAddress) {
       return new ContainerStatus(
-          id, pid, exitCode, exposedPorts, newAddress, payloads, result, localVolumes);
+          id,
+          pid,
+          exitCode,
+          exposedPorts,
+          newAddress,
+          payloads,
+          result,
+          localVolumes,
+          imageVolumes);
     }
 
     /**
@@ -435,7 +487,8 @@ public record TaskStatus(
       }
       List<Integer> ports = new ArrayList<>(exposedPorts);
       ports.add(port);
-      return new ContainerStatus(id, pid, exitCode, ports, address, payloads, result, localVolumes);
+      return new ContainerStatus(
+          id, pid, exitCode, ports, address, payloads, result, localVolumes, imageVolumes);
     }
 
     /**
@@ -445,7 +498,7 @@ public record TaskStatus(
      */
     public ContainerStatus withPayloads(List<PayloadVersion> inPlace) {
       return new ContainerStatus(
-          id, pid, exitCode, exposedPorts, address, inPlace, result, localVolumes);
+          id, pid, exitCode, exposedPorts, address, inPlace, result, localVolumes, imageVolumes);
     }
   }
 }

@@ -11,11 +11,13 @@ import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.StopgapSlots;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * must leave their node.
  *
  * <p>Slots are numbered from 1, and persist when their tasks are replaced. A new slot takes the
- * lowest free number. On scale-down, {@linkplain StopgapSlots stopgaps} are removed first, then
- * slots with a broken task, then slots whose task has not started, and then slots on the nodes with
- * the most tasks of the service.
+ * lowest free number, unless the service resumes its {@link LastSlots}. On scale-down, {@linkplain
+ * StopgapSlots stopgaps} are removed first, then slots with a broken task, then slots whose task
+ * has not started, and then slots on the nodes with the most tasks of the service.
  *
  * <p>A large change may not fit into one transaction, so this class keeps a plan of the remaining
  * work for each service. It runs on the leader's loop as part of {@link ServiceOrchestrator}.
@@ -150,7 +152,13 @@ final class ReplicatedServices {
     used.stream()
         .filter(slot -> slot.broken)
         .forEach(slot -> plan.repairs.add(slot.occupant.slot()));
-    plan.creations = missing(service, used, unused, replicas);
+    plan.creations =
+        missing(
+            service,
+            used,
+            unused,
+            used.isEmpty() ? LastSlots.toResume(tx, service) : List.of(),
+            replicas);
     StopgapSlots.creating(tx, service, plan.creations);
     unused.forEach(slot -> plan.drops.add(new Drop(slot, "slot no longer in use")));
     return plan;
@@ -160,17 +168,28 @@ final class ReplicatedServices {
    * Returns the numbers of the slots that need a new task for the service to reach {@code
    * replicas}. The slots in {@code unused} have no active task but still have a task history. They
    * are chosen before new slot numbers, and are removed from that list.
+   *
+   * @param resumed the slots that come before all others, in ascending order
    */
   private static int[] missing(
-      Service service, List<UsedSlot> used, List<SlotKey> unused, int replicas) {
+      Service service,
+      List<UsedSlot> used,
+      List<SlotKey> unused,
+      List<Integer> resumed,
+      int replicas) {
     BitSet numbers = new BitSet();
     used.forEach(slot -> numbers.set(slot.number));
     service.canarySlots().forEach(numbers::set);
     int[] missing = new int[Math.max(0, replicas - used.size())];
     int free = 0;
     unused.sort(null);
+    Iterator<Integer> first =
+        resumed.stream().filter(number -> !service.canarySlots().contains(number)).iterator();
     for (int i = 0; i < missing.length; i++) {
-      if (unused.isEmpty()) {
+      if (first.hasNext()) {
+        missing[i] = first.next();
+        unused.remove(new SlotKey.Numbered(missing[i]));
+      } else if (unused.isEmpty()) {
         free = numbers.nextClearBit(free + 1);
         missing[i] = free;
       } else {

@@ -19,6 +19,7 @@ import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.DataPolicies;
+import io.swarm4j.volume.internal.FollowedData;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -474,9 +475,11 @@ final class Rollout {
         && restarts.placements().allows(present.spec(), home)) {
       return false;
     }
-    if (home != null
-        && !hasRoom(tx, present, List.of(home))
-        && home.id().equals(nodeWithRoomAfter(tx, present, old))) {
+    NodeId followed = FollowedData.node(tx, service, present.spec(), slot);
+    Node withData = followed == null ? home : tx.node(followed);
+    if (withData != null
+        && !hasRoom(tx, present, List.of(withData))
+        && withData.id().equals(nodeWithRoomAfter(tx, present, old))) {
       // The old task must stop first, so that the new task can run on the node with its data.
       return false;
     }

@@ -19,8 +19,10 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.VolumeIndex;
 import io.swarm4j.volume.internal.DataPolicies;
+import io.swarm4j.volume.internal.FollowedData;
 import io.swarm4j.volume.internal.JoinOrder;
 import io.swarm4j.volume.internal.LabelledVolumes;
+import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.SingleWriters;
 import io.swarm4j.volume.internal.StopgapSlots;
@@ -68,6 +70,13 @@ final class VolumeKeeper implements Reconciler {
    */
   private final Set<TaskId> unchecked = new LinkedHashSet<>();
 
+  /**
+   * A replacement of a slot's task that was meant to run on the node of its {@link FollowedData}.
+   */
+  private record Attempt(ServiceId service, SlotKey slot, NodeId node) {}
+
+  private final Set<Attempt> attempts = new HashSet<>();
+
   @SuppressWarnings("NullAway.Init") // Set by begin(), which is called first.
   private Control control;
 
@@ -85,6 +94,9 @@ final class VolumeKeeper implements Reconciler {
       if (DataPolicies.hasLocalDataInAnySpec(service)) {
         services.add(service.id());
         tx.tasksOf(service.id()).forEach(this::noteWaiting);
+        if (LastSlots.isStopped(service)) {
+          LastSlots.stopping(tx, service, service.spec());
+        }
         if (VolumeCatalog.isStored(tx)) {
           tx.slotsOf(service.id())
               .forEach(slot -> VolumeClaims.follow(tx, service.id(), slot, null));
@@ -96,12 +108,17 @@ final class VolumeKeeper implements Reconciler {
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
     boolean homesChanged = false;
+    boolean released = false;
     Set<TaskId> started = services.isEmpty() ? Set.of() : started(changes);
     for (Change change : changes) {
       JoinOrder.follow(tx, change);
       if (change.latest() instanceof Task task) {
         if (!services.isEmpty() && services.contains(task.serviceId())) {
           taskChanged(tx, (Task) change.before(), task, started);
+          // A slot that goes away can change which copy readers follow.
+          homesChanged |=
+              task.desiredState() == TaskState.REMOVE
+                  || (change.after() == null && task.isDesiredAlive());
         }
       } else if (change.latest() instanceof Service service) {
         if (change.after() == null) {
@@ -110,9 +127,16 @@ final class VolumeKeeper implements Reconciler {
         } else if (DataPolicies.hasLocalDataInAnySpec(service)) {
           services.add(service.id());
           homesChanged = true;
+          if (change.before() instanceof Service before
+              && !LastSlots.isStopped(before)
+              && LastSlots.isStopped(service)) {
+            LastSlots.stopping(tx, service, before.spec());
+          }
           if (!(change.before() instanceof Service before)
               || before.specVersion() != service.specVersion()) {
-            VolumeCopies.followPolicies(tx, VolumeIndex.claimedBy(tx, service));
+            attempts.clear();
+            VolumeCopies.followPolicies(
+                tx, VolumeIndex.claimedBy(tx, service.scope(), service.name()));
           }
         }
       } else if (change.before() instanceof Cluster before) {
@@ -147,8 +171,16 @@ final class VolumeKeeper implements Reconciler {
           VolumeClaims.nodeRenamed(tx, node);
         }
         adoptFromIfDown(tx, node);
+        if (node.isSchedulable()
+            && !(change.before() instanceof Node before && before.isSchedulable())) {
+          attempts.clear();
+          homesChanged = true;
+        }
       } else if (change.latest() instanceof Volume volume) {
         VolumeCopies.forgetIfReleased(tx, volume.id());
+        homesChanged = true;
+        released |= change.after() == null;
+      } else if (VolumeCopies.isOfFacts(change)) {
         homesChanged = true;
       } else if (change.latest() instanceof Scope scope) {
         if (change.after() == null) {
@@ -158,6 +190,9 @@ final class VolumeKeeper implements Reconciler {
         }
         homesChanged = true;
       }
+    }
+    if (released) {
+      LastSlots.forgetReleased(tx);
     }
     if (homesChanged) {
       unchecked.addAll(waiting);
@@ -254,14 +289,37 @@ final class VolumeKeeper implements Reconciler {
       return;
     }
     NodeId home = VolumeHomes.requiredHome(tx, task);
-    if (Objects.equals(home, task.nodeId()) || !DataPolicies.hasLocalData(tx.specOf(task))) {
+    NodeId bound = task.nodeId();
+    if ((home == null && bound == null) || !DataPolicies.hasLocalData(tx.specOf(task))) {
       return;
     }
-    if (task.nodeId() == null) {
-      tx.put(task.withNodeId(Objects.requireNonNull(home)));
-    } else if (home != null || tx.node(task.nodeId()) == null || isRejectedByBoundNode(tx, task)) {
+    NodeId followed = FollowedData.node(tx, task);
+    if (bound == null) {
+      // The scheduler tries the followed node first, and binds the task if that node has no room.
+      if (followed == null || followed.equals(home)) {
+        tx.put(task.withNodeId(Objects.requireNonNull(home)));
+      }
+    } else if (bound.equals(home)
+        ? followed != null && !followed.equals(home) && triesToFollow(tx, service, task, followed)
+        : (home != null && !bound.equals(followed))
+            || tx.node(bound) == null
+            || isRejectedByBoundNode(tx, task)) {
       restarts.restart(tx, service, task, UNBOUND, "");
     }
+  }
+
+  /**
+   * Checks whether a task that is stuck at its home should be replaced, because the followed node
+   * could now take it. A slot tries each node only once until a node or a service changes.
+   */
+  private boolean triesToFollow(Transaction tx, Service service, Task task, NodeId followed) {
+    Node node = tx.node(followed);
+    return node != null
+        && (isRejectedByBoundNode(tx, task) || TaskWaits.isWaitingForVolume(task))
+        && !OutdatedTasks.isOutdated(tx, service, task)
+        && !restarts.isFinal(tx, service, task)
+        && restarts.placements().firstWithRoom(tx, service, List.of(node), List.of()) != null
+        && attempts.add(new Attempt(service.id(), task.slot(), followed));
   }
 
   /**
@@ -284,5 +342,6 @@ final class VolumeKeeper implements Reconciler {
     services.clear();
     waiting.clear();
     unchecked.clear();
+    attempts.clear();
   }
 }

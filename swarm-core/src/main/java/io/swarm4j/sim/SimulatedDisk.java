@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedDisk {
   final Map<Held, Set<Integer>> volumes = new LinkedHashMap<>();
 
+  /** The paths that the machine's images declare as volumes, by the references of the images. */
+  final Map<String, List<String>> imageVolumes = new LinkedHashMap<>();
+
   /** Creates the volumes of a task that do not exist yet, as an engine does. */
   void provide(TaskContext task) {
     mountedBy(task).forEach(volume -> volumes.putIfAbsent(volume, new TreeSet<>()));

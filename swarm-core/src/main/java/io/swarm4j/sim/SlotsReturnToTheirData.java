@@ -5,6 +5,7 @@ import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
@@ -12,6 +13,7 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.VolumeIndex;
 import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.SharedStorage;
 import io.swarm4j.volume.internal.TaskGrants;
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This invariant keeps its own record of where tasks ran. It reads the swarm's volume objects
  * only to learn when a user has made the swarm forget a volume's location, or has accepted another
- * copy. Read-only mounts are left out, because they follow the volume's writer.
+ * copy. Read-only mounts are left out, because they follow the volume's writer. So do the mounts of
+ * a job, if another service uses the volume.
  */
 final class SlotsReturnToTheirData implements Invariant {
   /**
@@ -160,9 +163,17 @@ final class SlotsReturnToTheirData implements Invariant {
                     ? mount.driverOptions().isEmpty() && TaskGrants.areStored(state)
                     : !SharedStorage.isNetworkVolume(mount))
         .map(mount -> String.valueOf(mount.source()).replace("{{.Task.Slot}}", slot.toString()))
-        .filter(volume -> !volume.contains("{{"))
+        .filter(volume -> !volume.contains("{{") && !isFollowedByJob(state, task, volume))
         .map(volume -> new Data(task.scope(), state.specOf(task).name(), slot, volume))
         .toList();
+  }
+
+  private static boolean isFollowedByJob(State state, Task task, String volume) {
+    ServiceSpec spec = state.specOf(task);
+    return spec.mode().isJob()
+        && VolumeIndex.named(state, task.scope(), volume).stream()
+            .flatMap(copy -> copy.claims().stream())
+            .anyMatch(claim -> !claim.service().equalsIgnoreCase(spec.name()));
   }
 
   /**

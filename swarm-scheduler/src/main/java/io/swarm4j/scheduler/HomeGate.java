@@ -43,15 +43,19 @@ final class HomeGate {
         .forEach(task -> waiting.add(task.id()));
   }
 
-  /** Checks whether a task may be placed now. If not, records the reason in the task's status. */
-  boolean admits(Task task, Transaction tx) {
+  /**
+   * Checks whether a task may be placed now. If not, records the reason in the task's status.
+   *
+   * @param follows whether the task can join the copy that it follows, and so needs no home
+   */
+  boolean admits(Task task, boolean follows, Transaction tx) {
     String delay = delay(task, tx);
     if (delay != null) {
       explain(task, delay, tx);
       waiting.add(task.id());
       return false;
     }
-    Node home = home(task, tx);
+    Node home = follows ? null : home(task, tx);
     if (home == null || !DataPolicies.isExpectedBack(home)) {
       return true;
     }
@@ -104,7 +108,7 @@ final class HomeGate {
   }
 
   private @Nullable Node home(Task task, State state) {
-    NodeId id = VolumeHomes.preferred(state, task);
+    NodeId id = VolumeHomes.expected(state, task);
     Node home = id == null ? null : state.node(id);
     return home != null && eligibility.allows(state.specOf(task), home) ? home : null;
   }

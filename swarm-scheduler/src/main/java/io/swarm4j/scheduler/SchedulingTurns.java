@@ -15,6 +15,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Timer;
+import io.swarm4j.volume.internal.FollowedData;
 import io.swarm4j.volume.internal.VolumeClaims;
 import io.swarm4j.volume.internal.VolumeHomes;
 import io.swarm4j.volume.internal.VolumeNeighbors;
@@ -192,14 +193,17 @@ final class SchedulingTurns {
         at = 0;
       }
       Task task = tasks[at];
+      NodeId followed = task != null && group.keepsData ? followedNode(group, task, tx) : null;
       if (task == null
-          || (group.keepsData && (bindsToHome(task, tx) || !homes.admits(task, tx)))
+          || (group.keepsData
+              && ((followed == null && bindsToHome(task, tx))
+                  || !homes.admits(task, followed != null, tx)))
           || !quotas.admits(task, tx)) {
         waiting.skip();
         at++;
         continue;
       }
-      int slot = group.keepsData ? takeHome(group, task, tx) : -1;
+      int slot = group.keepsData ? takeHome(group, task, followed, tx) : -1;
       if (slot >= 0) {
         // The task was placed on the node that has its data, without the selector. The selector's
         // ranking of the nodes is now stale, so discard the selector.
@@ -220,6 +224,19 @@ final class SchedulingTurns {
   }
 
   /**
+   * Returns the node of the task's {@link FollowedData} if it can take the task now, or else null.
+   */
+  private @Nullable NodeId followedNode(TaskGroup group, Task task, Transaction tx) {
+    NodeId node = FollowedData.node(tx, task);
+    int slot = node == null ? -1 : model.nodes.slotOf(node);
+    if (slot < 0) {
+      return null;
+    }
+    model.rulesFor(group);
+    return model.checks.firstRefusal(group, slot) == Checks.PASS ? node : null;
+  }
+
+  /**
    * Assigns a task to the node that has its volume data, if the task may run only there. Returns
    * whether the task was assigned. Such a task can still be unassigned at this point if the node of
    * its volume was chosen only earlier in the same transaction.
@@ -237,8 +254,8 @@ final class SchedulingTurns {
    * that suits its {@link VolumeNeighbors}. Returns the index of that node in the {@link
    * NodeTable}. Returns -1 if there is no such node, or if a scheduler filter rejects it.
    */
-  private int takeHome(TaskGroup group, Task task, Transaction tx) {
-    NodeId home = VolumeHomes.preferred(tx, task);
+  private int takeHome(TaskGroup group, Task task, @Nullable NodeId followed, Transaction tx) {
+    NodeId home = followed == null ? VolumeHomes.preferred(tx, task) : followed;
     model.rulesFor(group);
     for (NodeId node : home == null ? VolumeNeighbors.nodesFor(tx, task) : List.of(home)) {
       int slot = model.nodes.slotOf(node);

@@ -95,20 +95,20 @@ class HomeGateTest {
   void taskIsAdmittedIfItsHomeIsReadyOrDownOrCannotRunIt() {
     for (NodeState state : List.of(NodeState.READY, NodeState.DOWN)) {
       setHome(state);
-      assertThat(gate.admits(pending, tx)).isTrue();
+      assertThat(gate.admits(pending, false, tx)).isTrue();
     }
     setHome(NodeState.UNKNOWN);
     Service elsewhere =
         tx.put(
             Service.create(ids.service(), DB.withName("b").withConstraint("node.role==manager")));
 
-    assertThat(gate.admits(task(elsewhere, null, TaskState.PENDING, TaskState.RUNNING), tx))
+    assertThat(gate.admits(task(elsewhere, null, TaskState.PENDING, TaskState.RUNNING), false, tx))
         .isTrue();
   }
 
   @Test
   void explanationFollowsTheHomeAndIsWrittenOnlyWhenItChanges() {
-    assertThat(gate.admits(pending, tx)).isFalse();
+    assertThat(gate.admits(pending, false, tx)).isFalse();
     assertThat(explanation()).endsWith("has not reported to the new leader yet");
     int writes = tx.journal().size();
     assertThat(waitsAfterRelease(gate)).isTrue();
@@ -123,7 +123,7 @@ class HomeGateTest {
 
   @Test
   void taskWaitsUntilTheReturnedHomeHasStoppedEarlierTasksWithData() {
-    assertThat(gate.admits(pending, tx)).isFalse();
+    assertThat(gate.admits(pending, false, tx)).isFalse();
     Task earlier = task(db, home, TaskState.RUNNING, TaskState.SHUTDOWN);
     task(db, home, TaskState.RUNNING, TaskState.RUNNING);
     task(tx.put(Service.create(ids.service(), WEB)), home, TaskState.RUNNING, TaskState.SHUTDOWN);
@@ -138,7 +138,7 @@ class HomeGateTest {
 
   @Test
   void newLeaderEndsTheWaitThatItsPredecessorBegan() {
-    assertThat(gate.admits(pending, tx)).isFalse();
+    assertThat(gate.admits(pending, false, tx)).isFalse();
     HomeGate next = new HomeGate(PlacementOptions.DEFAULT, tx);
     setHome(NodeState.DOWN);
 
@@ -149,7 +149,7 @@ class HomeGateTest {
   void workRemainsForAFullTransactionOnlyWhileATaskWaits() {
     StoreTransaction full = new StoreTransaction(View.EMPTY, Instant.EPOCH, 1);
     full.put(db);
-    assertThat(gate.admits(pending, tx)).isFalse();
+    assertThat(gate.admits(pending, false, tx)).isFalse();
     assertThat(gate.release(full)).isFalse();
 
     setHome(NodeState.DOWN);
@@ -157,7 +157,7 @@ class HomeGateTest {
     assertThat(gate.release(full)).isTrue();
 
     setHome(NodeState.UNKNOWN);
-    assertThat(gate.admits(pending, tx)).isFalse();
+    assertThat(gate.admits(pending, false, tx)).isFalse();
     tx.delete(pending.id());
     assertThat(gate.release(tx)).isTrue();
     assertThat(gate.release(full)).isTrue();

@@ -4,73 +4,191 @@ import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Judges the data on the simulated disks. Each task appends rows to the volumes that it may write,
- * and each task that starts must find the confirmed rows of its slot.
+ * Judges the data on the simulated disks. Each task of a service appends rows to the volumes that
+ * it may write, and each task that starts must find the rows that users expect.
  *
- * <p>This class knows only the disks, the containers and what users have asked for. It reads none
- * of the swarm's records of volumes.
+ * <p>A writer expects the rows of its slot, and a service that leaves zero replicas must return to
+ * the rows that it last confirmed. A reader or a job <em>follows</em> the writer. It expects the
+ * rows of the writer's slot with its own number if that slot exists, and otherwise those of the
+ * writer's lowest or last slot.
+ *
+ * <p>This class knows only the disks, the tasks and what users have asked for. It reads none of the
+ * swarm's records of volumes. {@link LastingWaits} and {@link ExpectedReports} build on it.
  */
 final class ConfirmedRows {
   static final String POLICY = "swarm4j.moves.local-data";
-  private static final Duration TIME_TO_REPORT = Duration.ofSeconds(20);
 
   enum Flaw {
     EMPTY_VOLUME,
     OUTDATED_COPY,
+    OUTDATED_SLOT,
     BACKUP_WITHOUT_DATA,
-    UNREPORTED_LOSS,
+    NEEDLESSLY_APART,
     SECOND_WRITER,
     KILLED_WRITER,
-    NEEDLESS_WAIT
+    NEEDLESS_WAIT,
+    REFUSED_REMEDY,
+    UNREPORTED_LOSS,
+    UNREPORTED_READER,
+    UNREPORTED_COPY,
+    UNREPORTED_BIND_MOUNT,
+    UNREPORTED_IMAGE_VOLUME
   }
 
   /** A confirmed row, with the machine on which users expect it. */
-  private record Row(int id, String volume, int slot, String machine) {}
+  record Row(int id, String volume, int slot, String machine) {}
 
-  private record Loss(SimulatedContainer task, Duration at) {}
+  /**
+   * One volume of a task.
+   *
+   * @param slot the number by which the slots of different services share the volume
+   */
+  record Access(String service, String volume, int slot, boolean writable, boolean job) {
+    boolean follows() {
+      return job || !writable;
+    }
+  }
+
+  /** A copy for which a task has been assigned to a machine. */
+  record Use(Access access, String machine) {}
+
+  /** A volume on one machine. */
+  record Copy(String volume, String machine) {}
 
   final Map<Flaw, String> flaws = new TreeMap<>();
-  private final SimulatedSwarm sim;
-  private final Swarm scope;
+  final Set<Use> uses = new LinkedHashSet<>();
+  final Set<Copy> accepted = new LinkedHashSet<>();
+
+  /** The copies that a disk has lost, even if a task has since created an empty one. */
+  final Set<Copy> lost = new HashSet<>();
+
+  /** The tasks that have started without their rows, until the swarm has reported that. */
+  final Set<SimulatedContainer> losses = new LinkedHashSet<>();
+
+  /** The rows that a writer has left on another machine. */
+  final List<Row> abandoned = new ArrayList<>();
+
+  final SimulatedSwarm sim;
+  final Swarm scope;
+  private final ScopeId scopeId;
   private final List<Row> rows = new ArrayList<>();
-  private final List<Loss> unreported = new ArrayList<>();
+  private final Set<Copy> created = new HashSet<>();
+  private final Set<TaskId> assigned = new HashSet<>();
+
+  /** The copies that a job has got without missing any rows, and so may keep its data. */
+  private final Set<Use> ownedByJobs = new HashSet<>();
+
+  /** The slots that the writer of each volume had last, by the source of the writer's mount. */
+  private final Map<String, SortedSet<Integer>> lastSlots = new HashMap<>();
+
+  private final Map<String, Duration> lastUnavailable = new HashMap<>();
+  private Set<ServiceId> withSlots = Set.of();
   private int lastRow;
   int startsOnData;
 
   ConfirmedRows(SimulatedSwarm sim, Swarm scope) {
     this.sim = sim;
     this.scope = scope;
+    scopeId = scope.scope().isEmpty() ? null : sim.swarm().scopes().get(scope.scope()).id();
     sim.cluster().supervision().onStart(this::starting);
   }
 
-  private static List<Mount> mounts(SimulatedContainer task) {
-    return task.context().service().task().container().mounts();
+  View view() {
+    return sim.cluster().view();
   }
 
-  /** Returns the slot whose rows a mount must show. A numbered volume has only one slot's rows. */
-  private static int slot(SimulatedContainer task, Mount mount) {
-    return mount.source().contains("-")
-        ? 1
-        : Math.max(1, ((SlotKey.Numbered) task.context().task().slot()).number());
+  boolean requires(Task task) {
+    Service service = view().service(task.serviceId());
+    return service != null && !"prefers".equals(service.spec().labels().get(POLICY));
   }
 
-  private Set<Integer> content(String machine, SimulatedContainer task, Mount mount) {
-    return sim.cluster()
-        .machine(machine)
-        .disk
-        .volumes
-        .get(new Held(task.context().scope(), mount.source()));
+  private static Stream<Mount> volumes(ServiceSpec spec) {
+    return spec.task().container().mounts().stream().filter(Mount::isLocalData);
+  }
+
+  /** Returns the volumes of a task. A volume whose name has a number holds one slot's rows. */
+  List<Access> accesses(Task task, ServiceSpec spec) {
+    boolean job = spec.mode().isJob();
+    int number = job && requires(task) ? 1 : Math.max(1, ((SlotKey.Numbered) task.slot()).number());
+    return volumes(spec)
+        .map(
+            mount ->
+                new Access(
+                    spec.name(),
+                    mount.source().replace("{{.Task.Slot}}", task.slot().toString()),
+                    mount.source().contains("-") ? 1 : number,
+                    !mount.readOnly(),
+                    job))
+        .toList();
+  }
+
+  List<Access> accesses(SimulatedContainer task) {
+    return accesses(task.context().task(), task.context().service());
+  }
+
+  /** Returns the rows in a machine's volume, or null if the machine lacks that volume. */
+  Set<Integer> content(String machine, String volume) {
+    return sim.cluster().machine(machine).disk.volumes.get(new Held(scopeId, volume));
+  }
+
+  boolean exists(Row row) {
+    Set<Integer> content = content(row.machine, row.volume);
+    return content != null && content.contains(row.id);
+  }
+
+  List<Row> rowsOf(String volume, int slot) {
+    return rows.stream().filter(row -> row.volume.equals(volume) && row.slot == slot).toList();
+  }
+
+  /** Returns the rows that users expect a task to find in a volume. */
+  List<Row> expected(Access access) {
+    // Nothing says which slot's rows count in a volume that no service writes to any more.
+    boolean open =
+        access.follows()
+            && !lastSlots.containsKey(access.volume)
+            && rows.stream()
+                    .filter(row -> row.volume.equals(access.volume))
+                    .map(Row::slot)
+                    .distinct()
+                    .count()
+                > 1;
+    return open ? List.of() : rowsOf(access.volume, expectedSlot(access));
+  }
+
+  private int expectedSlot(Access access) {
+    SortedSet<Integer> slots = lastSlots.get(access.volume);
+    return !access.follows() || slots == null || slots.contains(access.slot)
+        ? access.slot
+        : slots.first();
+  }
+
+  boolean isOwnedByJob(Access access, String machine) {
+    return ownedByJobs.contains(new Use(access, machine));
   }
 
   List<SimulatedContainer> running(String machine) {
@@ -79,98 +197,245 @@ final class ConfirmedRows {
         .toList();
   }
 
+  boolean isAvailable(String machine) {
+    return sim.cluster().running().contains(machine)
+        && view().nodes().stream()
+            .anyMatch(node -> node.hostname().equals(machine) && node.isSchedulable());
+  }
+
   private void starting(String machine, SimulatedContainer task) {
-    Service service = sim.cluster().view().service(task.context().task().serviceId());
-    if (service == null) {
+    observe();
+    if (view().service(task.context().task().serviceId()) == null) {
       return;
     }
-    boolean requires = !"prefers".equals(service.spec().labels().get(POLICY));
-    for (Mount mount : mounts(task)) {
-      String what = task.context().name() + " on " + mount.source() + "@" + machine;
-      Set<Integer> found = content(machine, task, mount);
-      List<Row> expected =
-          rows.stream()
-              .filter(row -> row.volume.equals(mount.source()) && row.slot == slot(task, mount))
-              .toList();
-      if (expected.stream().allMatch(row -> found.contains(row.id))) {
-        startsOnData += expected.isEmpty() ? 0 : 1;
-      } else if (!requires) {
-        unreported.add(new Loss(task, sim.elapsed()));
-      } else if (mount.readOnly()) {
-        found(Flaw.BACKUP_WITHOUT_DATA, what);
-      } else {
-        found(found.isEmpty() ? Flaw.EMPTY_VOLUME : Flaw.OUTDATED_COPY, what);
+    for (Access access : accesses(task)) {
+      String what = task.context().name() + " on " + access.volume + "@" + machine;
+      Set<Integer> found = content(machine, access.volume);
+      List<Row> expected = expected(access);
+      List<Row> lacking = expected.stream().filter(row -> !found.contains(row.id)).toList();
+      startsOnData += !expected.isEmpty() && lacking.isEmpty() ? 1 : 0;
+      uses.removeIf(use -> use.access.equals(access) && !access.follows());
+      uses.add(new Use(access, machine));
+      created.add(new Copy(access.volume, machine));
+      if (access.job && access.writable && lacking.isEmpty()) {
+        ownedByJobs.add(new Use(access, machine));
       }
-      if (!mount.readOnly()) {
-        rows.removeIf(row -> expected.contains(row) && !found.contains(row.id));
+      if (!lacking.isEmpty() && !isOwnedByJob(access, machine)) {
+        startedWithout(task, access, found.isEmpty(), what);
+      }
+      if (!access.follows()) {
+        abandoned.removeIf(row -> row.volume.equals(access.volume) && row.machine.equals(machine));
+        lacking.stream().filter(this::exists).limit(1).forEach(abandoned::add);
+        rows.removeAll(lacking);
         rows.replaceAll(
             row -> expected.contains(row) ? new Row(row.id, row.volume, row.slot, machine) : row);
-        if (running(machine).stream()
-            .anyMatch(other -> mounts(other).contains(mount) && !mayShare(task, other))) {
-          found(Flaw.SECOND_WRITER, what);
-        }
         // Each simulated writer stops within its grace period, so only a kill makes it fail.
         task.exit()
             .thenAccept(
                 exit -> {
-                  if (exit.code() != 0) {
+                  if (exit.code() > 128) {
                     found(Flaw.KILLED_WRITER, what);
                   }
                 });
       }
+      if (access.writable
+          && running(machine).stream().anyMatch(other -> conflict(task, other, access))) {
+        found(Flaw.SECOND_WRITER, what);
+      }
     }
   }
 
-  /** Checks whether two containers are the same one, or different replicas of one service. */
-  private static boolean mayShare(SimulatedContainer one, SimulatedContainer other) {
-    Task first = one.context().task();
-    Task second = other.context().task();
-    return first.id().equals(second.id())
-        || (first.serviceId().equals(second.serviceId()) && !first.slot().equals(second.slot()));
+  private void startedWithout(SimulatedContainer task, Access access, boolean empty, String what) {
+    boolean requires = requires(task.context().task());
+    if (!access.follows()) {
+      if (requires) {
+        found(empty ? Flaw.EMPTY_VOLUME : Flaw.OUTDATED_COPY, what);
+      }
+      losses.add(task);
+    } else if (requires && isBound(task, access)) {
+      found(Flaw.BACKUP_WITHOUT_DATA, what);
+    } else if (couldHaveJoinedItsRows(task, access)) {
+      found(Flaw.NEEDLESSLY_APART, what);
+    } else if (isBound(task, access)) {
+      losses.add(task);
+    }
   }
 
-  /** Lets each task that serves clients confirm a row, and checks that losses are reported. */
-  void tick() {
-    for (String machine : sim.cluster().machines()) {
-      for (SimulatedContainer task : running(machine)) {
-        for (Mount mount : mounts(task)) {
-          if (!mount.readOnly() && serves(task)) {
-            content(machine, task, mount).add(++lastRow);
-            rows.add(new Row(lastRow, mount.source(), slot(task, mount), machine));
+  /**
+   * Checks whether a reader must wait for its rows if it requires them. That holds for the rows of
+   * its own number, and for a numbered volume only while the reader has one replica.
+   */
+  private boolean isBound(SimulatedContainer task, Access access) {
+    ServiceMode mode = view().service(task.context().task().serviceId()).spec().mode();
+    return !access.writable
+        && expectedSlot(access) == access.slot
+        && !(access.volume.contains("-")
+            && mode instanceof ServiceMode.Replicated replicated
+            && replicated.replicas() > 1);
+  }
+
+  /**
+   * Checks whether the machine with a follower's rows has been available for a while, and no other
+   * volume ties the follower to another machine.
+   */
+  private boolean couldHaveJoinedItsRows(SimulatedContainer task, Access access) {
+    String home = expected(access).get(0).machine;
+    Duration unavailable = lastUnavailable.getOrDefault(home, Duration.ZERO);
+    return isAvailable(home)
+        && !lost.contains(new Copy(access.volume, home))
+        && sim.elapsed().minus(unavailable).toSeconds() > 30
+        && expected(access).stream().allMatch(this::exists)
+        && uses.stream()
+            .filter(use -> !use.access.volume.equals(access.volume) && !use.machine.equals(home))
+            .noneMatch(
+                use ->
+                    accesses(task).stream().anyMatch(own -> own.volume.equals(use.access.volume)));
+  }
+
+  /**
+   * Checks whether a writer must not start beside another container. Replicas of one service may
+   * share a volume, and so may a job and a service that has not given the volume up.
+   */
+  private boolean conflict(SimulatedContainer task, SimulatedContainer other, Access access) {
+    Task first = task.context().task();
+    Task second = other.context().task();
+    if (first.id().equals(second.id())
+        || other.context().service().mode().isJob()
+        || accesses(other).stream()
+            .noneMatch(its -> its.writable && its.volume.equals(access.volume))) {
+      return false;
+    } else if (!access.job) {
+      return !first.serviceId().equals(second.serviceId()) || first.slot().equals(second.slot());
+    }
+    Service service = view().service(second.serviceId());
+    return service == null
+        || service.isRemoved()
+        || service.spec().mode().equals(new ServiceMode.Replicated(0));
+  }
+
+  /** Notes the slots of the writers and the assignments of tasks. Call it after each operation. */
+  void observe() {
+    Set<ServiceId> now = new HashSet<>();
+    for (Service service : view().services()) {
+      SortedSet<Integer> slots =
+          view().tasksOf(service.id()).stream()
+              .filter(task -> task.desiredState() != TaskState.REMOVE)
+              .map(task -> ((SlotKey.Numbered) task.slot()).number())
+              .collect(Collectors.toCollection(TreeSet::new));
+      List<String> written =
+          volumes(service.spec()).filter(mount -> !mount.readOnly()).map(Mount::source).toList();
+      if (slots.isEmpty()
+          || written.isEmpty()
+          || service.isRemoved()
+          || service.spec().mode().isJob()) {
+        continue;
+      }
+      now.add(service.id());
+      String main = written.get(written.size() - 1);
+      SortedSet<Integer> before = lastSlots.getOrDefault(main, slots);
+      if (!withSlots.contains(service.id())
+          && !before.containsAll(slots)
+          && before.stream().anyMatch(slot -> !slots.contains(slot) && hasRows(main, slot))) {
+        found(Flaw.OUTDATED_SLOT, service.name() + " has " + slots + " after " + before);
+      }
+      lastSlots.values().removeIf(others -> others == before);
+      written.forEach(source -> lastSlots.put(source, slots));
+    }
+    withSlots = now;
+    for (Task task : view().tasks()) {
+      if (task.holdsNode()
+          && !task.state().isBefore(TaskState.ASSIGNED)
+          && assigned.add(task.id())) {
+        String machine = sim.cluster().machineOf(task.nodeId());
+        for (Access access : accesses(task, view().specOf(task))) {
+          uses.add(new Use(access, machine));
+          if (access.job
+              && access.writable
+              && expected(access).stream().allMatch(row -> row.machine.equals(machine))) {
+            ownedByJobs.add(new Use(access, machine));
           }
         }
       }
     }
-    unreported.removeIf(
-        loss ->
-            !serves(loss.task)
-                || scope
-                    .tasks()
-                    .explain(loss.task.task().toString())
-                    .toString()
-                    .contains("without its data"));
-    unreported.stream()
-        .filter(loss -> sim.elapsed().minus(loss.at).compareTo(TIME_TO_REPORT) > 0)
-        .forEach(loss -> found(Flaw.UNREPORTED_LOSS, loss.task.context().name()));
+    for (Copy copy : created) {
+      if (content(copy.machine, copy.volume) == null) {
+        lost.add(copy);
+      }
+    }
+    sim.cluster().machines().stream()
+        .filter(machine -> !isAvailable(machine))
+        .forEach(machine -> lastUnavailable.put(machine, sim.elapsed()));
   }
 
-  private boolean serves(SimulatedContainer container) {
-    Task task = sim.cluster().view().task(container.task());
+  private boolean hasRows(String source, int slot) {
+    return !rowsOf(source.replace("{{.Task.Slot}}", "" + slot), source.contains("-") ? 1 : slot)
+        .isEmpty();
+  }
+
+  /** Lets each writer that serves clients confirm a row. */
+  void tick() {
+    observe();
+    for (String machine : sim.cluster().machines()) {
+      for (SimulatedContainer task : running(machine)) {
+        for (Access access : accesses(task)) {
+          if (!access.follows() && serves(task)) {
+            content(machine, access.volume).add(++lastRow);
+            rows.add(new Row(lastRow, access.volume, access.slot, machine));
+          }
+        }
+      }
+    }
+  }
+
+  boolean serves(SimulatedContainer container) {
+    Task task = view().task(container.task());
     return container.isRunning() && task != null && task.isDesiredAlive();
   }
 
-  /** Forgets the rows of a volume that a user has given up. */
+  /** Forgets a volume that a user has given up. */
   void givenUp(String volume, String machine) {
     rows.removeIf(row -> row.volume.equals(volume) && row.machine.equals(machine));
-    unreported.clear();
+    abandoned.removeIf(row -> row.volume.equals(volume) && row.machine.equals(machine));
+    uses.removeIf(use -> use.access.volume.equals(volume) && use.machine.equals(machine));
+    accepted.remove(new Copy(volume, machine));
+    lost.remove(new Copy(volume, machine));
+    created.remove(new Copy(volume, machine));
+    losses.clear();
   }
 
+  /** Records that a user has copied a volume, and has accepted the copy. */
   void moved(String volume, String from, String to) {
     rows.replaceAll(
         row ->
             row.volume.equals(volume) && row.machine.equals(from)
                 ? new Row(row.id, volume, row.slot, to)
                 : row);
+    List<Use> moving =
+        uses.stream()
+            .filter(use -> use.access.volume.equals(volume) && use.machine.equals(from))
+            .toList();
+    moving.forEach(uses::remove);
+    moving.forEach(use -> uses.add(new Use(use.access, to)));
+    moving.stream()
+        .filter(ownedByJobs::contains)
+        .forEach(use -> ownedByJobs.add(new Use(use.access, to)));
+    created.add(new Copy(volume, to));
+    lost.remove(new Copy(volume, to));
+    accepted.remove(new Copy(volume, from));
+    accepted.add(new Copy(volume, to));
+    abandoned.removeIf(row -> row.volume.equals(volume) && row.machine.equals(to));
+  }
+
+  /** Records that a machine has a lost volume again. */
+  void returned(String volume, String machine) {
+    lost.remove(new Copy(volume, machine));
+    lastUnavailable.put(machine, sim.elapsed());
+  }
+
+  /** Records a restore, after which services have the slots of the backup. */
+  void restored() {
+    lastSlots.clear();
+    abandoned.clear();
   }
 
   /** Returns the machines on which users expect rows of a volume. */

@@ -23,7 +23,7 @@ class ConfirmedRowsTest {
   @ParameterizedTest
   @ValueSource(ints = {399, 523, 897, 1053, 1785})
   void aRestoreDuringAMoveOrAReleaseLosesNoRowInSilence(int seed) {
-    try (DatabaseOperations operations = new DatabaseOperations(seed, 1)) {
+    try (DatabaseOperations operations = new DatabaseOperations(seed, 1, false)) {
       operations.run();
       assertThat(operations.rows.flaws).isEmpty();
     }
@@ -31,13 +31,16 @@ class ConfirmedRowsTest {
 
   @Test
   @Timeout(3600)
-  void everyTaskFindsTheConfirmedRowsOfItsSlot() {
+  void everyTaskFindsItsConfirmedRowsAndWaitsOnlyForData() {
     int first = Integer.getInteger("swarm4j.rows.first", 1);
     int count = Integer.getInteger("swarm4j.rows.seeds", 60);
     Map<String, List<Integer>> seedsByFlaw = new TreeMap<>();
+    Map<LastingWaits.Cause, Integer> seedsByCause = new TreeMap<>();
     int startsOnData = 0;
+    int judged = 0;
     for (int seed = first; seed < first + count; seed++) {
-      try (DatabaseOperations operations = new DatabaseOperations(seed, count == 1 ? 10_000 : 1)) {
+      try (DatabaseOperations operations =
+          new DatabaseOperations(seed, count == 1 ? 10_000 : 1, seed % 5 != 0)) {
         List<Object> flaws = new ArrayList<>();
         try {
           operations.run();
@@ -49,12 +52,15 @@ class ConfirmedRowsTest {
           seedsByFlaw.computeIfAbsent(flaw.toString(), any -> new ArrayList<>()).add(seed);
         }
         startsOnData += operations.rows.startsOnData;
+        judged += operations.waits.hasJudged ? 1 : 0;
+        operations.waits.causes.forEach(cause -> seedsByCause.merge(cause, 1, Integer::sum));
         if (count == 1) {
           operations.sim.trace().newest().forEach(System.out::println);
         }
       }
     }
     System.out.println(count + " seeds had " + startsOnData + " starts on confirmed rows");
+    System.out.println(judged + " seeds had a lasting wait, for these causes: " + seedsByCause);
     assertThat(
             seedsByFlaw.entrySet().stream()
                 .map(
@@ -66,5 +72,6 @@ class ConfirmedRowsTest {
                             + flaw.getValue().stream().limit(8).toList()))
         .isEmpty();
     assertThat(startsOnData).isGreaterThanOrEqualTo(count);
+    assertThat(judged).isGreaterThanOrEqualTo(count / 2);
   }
 }

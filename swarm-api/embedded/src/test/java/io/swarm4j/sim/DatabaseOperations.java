@@ -3,7 +3,9 @@ package io.swarm4j.sim;
 import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.Volumes.Held;
+import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
@@ -12,6 +14,7 @@ import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.View;
@@ -19,22 +22,34 @@ import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Draws the actions of operators and tenants on a database, an application with uploads, and their
- * backups, while {@link ConfirmedRows} judges the data.
+ * Draws the actions of operators and tenants on a database, an application with uploads, their
+ * backups, a migration job and a stack with readers. Meanwhile {@link ConfirmedRows} judges the
+ * data, {@link LastingWaits} the progress, and {@link ExpectedReports} what the swarm says.
  */
 final class DatabaseOperations implements AutoCloseable {
   private static final int STEPS = 20;
   private static final List<String> WORKERS = List.of("w1", "w2", "w3");
   private static final List<String> DATABASES = List.of("db", "pg", "sql");
 
+  private static final List<String> STACK = List.of("shop_app", "shop_proxy", "shop_shipper");
+  private static final Pattern OTHER_NODE =
+      Pattern.compile("volume (\\S+) is on another node, (\\w+)");
+  private static final Pattern USERS = Pattern.compile("stop the services? (.*?), and then");
+
   final SimulatedSwarm sim;
   final ConfirmedRows rows;
+  final LastingWaits waits;
+  private final ExpectedReports reports;
+  private final boolean withNeighbors;
   private final SimulatedCluster cluster;
   private final Chance chance;
   private final Swarm scope;
@@ -45,10 +60,16 @@ final class DatabaseOperations implements AutoCloseable {
   private final Map<String, Map<Held, Set<Integer>>> unmounted = new TreeMap<>();
   private View backup;
 
-  /** Whether an action may have left the database waiting for a decision. */
-  private boolean needsDecision;
+  /** The volumes that a user has moved or given up since the backup. */
+  private final Set<String> decided = new TreeSet<>();
 
-  DatabaseOperations(long seed, int keptTrace) {
+  /**
+   * Prepares a run.
+   *
+   * @param withNeighbors whether to add the stack, the migration job and further readers
+   */
+  DatabaseOperations(long seed, int keptTrace, boolean withNeighbors) {
+    this.withNeighbors = withNeighbors;
     chance = Chance.seeded(seed);
     sim =
         SimulatedSwarm.builder()
@@ -66,8 +87,16 @@ final class DatabaseOperations implements AutoCloseable {
     data = any(List.of("data", "data-{{.Task.Slot}}"));
     mayPrefer = chance.withProbability(0.4);
     hasPartitions = seed % 2 == 0;
-    needsDecision = mayPrefer;
     rows = new ConfirmedRows(sim, scope);
+    waits = new LastingWaits(rows);
+    reports = new ExpectedReports(rows);
+    for (String node : WORKERS) {
+      cluster
+          .machine(node)
+          .disk
+          .imageVolumes
+          .put(ExpectedReports.IMAGE, List.of(ExpectedReports.IMAGE_VOLUME));
+    }
   }
 
   void run() {
@@ -78,7 +107,11 @@ final class DatabaseOperations implements AutoCloseable {
     for (int i = 0; i < STEPS; i++) {
       pass(1 + chance.nextInt(25));
       try {
-        step(i);
+        if (withNeighbors && chance.withProbability(0.5)) {
+          stepOfNeighbors();
+        } else {
+          step(i);
+        }
       } catch (ConflictException | NotFoundException refused) {
         cluster.note("refused: " + refused.getMessage());
       }
@@ -86,13 +119,11 @@ final class DatabaseOperations implements AutoCloseable {
     List.copyOf(unmounted.keySet()).forEach(this::toggleDisk);
     WORKERS.forEach(this::activate);
     pass(60);
-    if (!needsDecision) {
-      requireRunning(List.of(database(), "web"));
-    }
+    waits.waiting().stream().limit(1).forEach(this::followAdvice);
     List<String> all =
         scope.services().list().stream()
+            .filter(service -> !service.spec().mode().isJob())
             .map(Service::name)
-            .filter(name -> !name.equals("dump"))
             .toList();
     all.forEach(
         name ->
@@ -104,7 +135,7 @@ final class DatabaseOperations implements AutoCloseable {
   private void step(int number) {
     String node = any(WORKERS);
     switch (chance.nextInt(hasPartitions ? 20 : 18)) {
-      case 0, 1 -> scope.services().scale(database(), chance.nextInt(4));
+      case 0, 1 -> scale(database(), chance.nextInt(4));
       case 2, 3 -> {
         remove(database());
         pass(any(List.of(0, 0, 20)));
@@ -128,8 +159,136 @@ final class DatabaseOperations implements AutoCloseable {
     }
     if (number == 0 || chance.withProbability(0.1)) {
       backup = cluster.view();
+      decided.clear();
       cluster.note("a backup is taken");
     }
+  }
+
+  private void stepOfNeighbors() {
+    switch (chance.nextInt(14)) {
+      case 0, 1 -> deployStack();
+      case 2, 3 -> scale(any(STACK), 1 + chance.nextInt(3));
+      case 4 -> scale(any(List.of("web", "backup", "shipper")), chance.nextInt(4));
+      case 5 -> {
+        remove("shipper");
+        scope
+            .services()
+            .create(
+                spec("shipper", "shipper")
+                    .withMount(Mount.volume("log", "/log").withReadOnly(true)));
+      }
+      case 6, 7 -> migrate();
+      case 8 -> {
+        scale(database(), 0);
+        migrate();
+        pass(any(List.of(10, 40)));
+        scale(database(), 1);
+      }
+      case 9 -> {
+        List<SimulatedContainer> tasks = rows.running(any(WORKERS));
+        if (!tasks.isEmpty()) {
+          cluster.crashTask(any(tasks).task(), 1);
+        }
+      }
+      case 10 -> sim.swarm().nodes().availability(any(WORKERS), Node.Availability.PAUSE);
+      case 11 -> scope.services().update(database(), spec -> spec.withImage(ExpectedReports.IMAGE));
+      case 12 -> {
+        remove("files");
+        if (scopeId == null) {
+          scope
+              .services()
+              .create(spec("files", "files").withMount(Mount.bind("/srv/files", "/files")));
+        }
+      }
+      default -> shrinkDuringOutage();
+    }
+  }
+
+  private void deployStack() {
+    String file =
+        String.format(
+            Locale.ROOT,
+            """
+      x-policy: &policy {swarm4j.moves.local-data: %s}
+      services:
+        app: {image: app, volumes: [%s"static:/static"], deploy: {replicas: %d, labels: *policy}}
+        proxy: {image: proxy, volumes: ["static:/static:ro"], deploy: {replicas: %d, labels: *policy}}
+        shipper: {image: shipper, volumes: ["logs:/logs:ro"], deploy: {replicas: %d, labels: *policy}}
+      volumes: {static: {}, logs: {}}
+      """,
+            mayPrefer ? any(List.of("prefers", "requires")) : "requires",
+            any(List.of("", "\"logs:/logs\", ", "\"logs:/logs\", ")),
+            1 + chance.nextInt(2),
+            1 + chance.nextInt(3),
+            1 + chance.nextInt(2));
+    cluster.note("the stack is deployed");
+    scope.stacks().deployText(file, ComposeOptions.of("shop"));
+    rows.observe();
+  }
+
+  /** Runs a job that mounts the database's volume for writing. */
+  private void migrate() {
+    if (!exists("migrate")) {
+      scope
+          .services()
+          .create(
+              spec("migrate", "dump")
+                  .withVolume(anyDataVolume(), "/data")
+                  .withMode(new ServiceMode.ReplicatedJob(1, 1))
+                  .withJob(JobPolicy.builder().onRequest(true).build()));
+    }
+    scope.jobs().run("migrate", Map.of());
+  }
+
+  /** Scales the database down while a node is off, which can leave it without its first slot. */
+  private void shrinkDuringOutage() {
+    String node = any(WORKERS);
+    scale(database(), 2);
+    pass(20);
+    cluster.powerOff(node, false);
+    pass(30);
+    scale(database(), 1);
+    activate(node);
+  }
+
+  /** Gives up a volume for which a task waits on another node, as the task's message advises. */
+  private void followAdvice(Task task) {
+    Matcher advice = OTHER_NODE.matcher(task.status().err());
+    if (!advice.find()) {
+      return;
+    }
+    Matcher users = USERS.matcher(task.status().err());
+    if (users.find()) {
+      for (String name : users.group(1).split(", ", -1)) {
+        if (scope.services().get(name).spec().mode().isJob()) {
+          remove(name);
+        } else {
+          scale(name, 0);
+        }
+      }
+    }
+    pass(15);
+    String volume = advice.group(1);
+    String from = advice.group(2);
+    try {
+      scope.volumes().release(volume + "@" + from);
+      rows.givenUp(volume, from);
+    } catch (ConflictException refused) {
+      rows.found(
+          ConfirmedRows.Flaw.REFUSED_REMEDY, task.status().err() + ": " + refused.getMessage());
+    } catch (NotFoundException gone) {
+      cluster.note("refused: " + gone.getMessage());
+    }
+    pass(50);
+  }
+
+  private void scale(String service, int replicas) {
+    if (!exists(service)) {
+      throw NotFoundException.of(
+          "service", service); // The name may be the prefix of another service's id.
+    }
+    scope.services().scale(service, replicas);
+    rows.observe();
   }
 
   private <T> T any(List<T> choices) {
@@ -137,9 +296,12 @@ final class DatabaseOperations implements AutoCloseable {
   }
 
   private void pass(int seconds) {
+    rows.observe();
     for (int left = seconds; left > 0; left -= 10) {
       sim.pass(Duration.ofSeconds(Math.min(left, 10)));
       rows.tick();
+      waits.tick();
+      reports.tick();
       // Nodes cannot tell two volumes of one name apart, so a replaced volume never comes back.
       unmounted.forEach((node, volumes) -> volumes.keySet().removeAll(disk(node).keySet()));
     }
@@ -217,25 +379,24 @@ final class DatabaseOperations implements AutoCloseable {
   }
 
   private void whileAsleep(Runnable action) {
-    scope.services().scale(database(), 0);
+    scale(database(), 0);
     pass(15);
     try {
       action.run();
     } finally {
-      scope.services().scale(database(), 1);
+      scale(database(), 1);
     }
   }
 
   /** Prunes at the engine's own socket, where the swarm cannot prevent it. */
   private void prune(String node) {
     cluster.note("the volumes of " + node + " are pruned");
-    needsDecision |=
-        disk(node)
-            .keySet()
-            .retainAll(
-                rows.running(node).stream()
-                    .flatMap(task -> SimulatedDisk.mountedBy(task.context()).stream())
-                    .toList());
+    disk(node)
+        .keySet()
+        .retainAll(
+            rows.running(node).stream()
+                .flatMap(task -> SimulatedDisk.mountedBy(task.context()).stream())
+                .toList());
   }
 
   /** Reboots a machine without its volumes, or puts back those that have not been replaced. */
@@ -247,7 +408,12 @@ final class DatabaseOperations implements AutoCloseable {
       unmounted.put(node, new LinkedHashMap<>(disk(node)));
       disk(node).clear();
     } else {
-      returning.forEach(disk(node)::putIfAbsent);
+      returning.forEach(
+          (volume, content) -> {
+            if (disk(node).putIfAbsent(volume, content) == null) {
+              rows.returned(volume.name(), node);
+            }
+          });
     }
     cluster.powerOn(node);
   }
@@ -268,7 +434,7 @@ final class DatabaseOperations implements AutoCloseable {
       pass(10);
       cluster.note(volume.name() + " is copied from " + from + " to " + to);
       disk(to).put(volume, new TreeSet<>(disk(from).get(volume)));
-      needsDecision = true; // The database's other volume stays behind.
+      decided.add(volume.name());
       scope.volumes().accept(volume.name() + "@" + from, to);
       rows.moved(volume.name(), from, to);
     }
@@ -287,7 +453,7 @@ final class DatabaseOperations implements AutoCloseable {
       scope.volumes().delete(volume.qualifiedName());
     }
     rows.givenUp(volume.name(), volume.hostname());
-    needsDecision = true;
+    decided.add(volume.name());
   }
 
   /**
@@ -296,6 +462,8 @@ final class DatabaseOperations implements AutoCloseable {
   private void restore() {
     WORKERS.forEach(cluster::powerOn);
     pass(15);
+    rows.restored();
+    waits.undecided.addAll(decided);
     cluster.power().restore(backup);
     pass(10);
   }

@@ -3,8 +3,6 @@ package io.swarm4j.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.SimulatedSwarm;
-import io.swarm4j.Swarm;
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.agent.internal.VolumeLedger;
 import io.swarm4j.compose.ComposeOptions;
@@ -13,24 +11,18 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Quota;
 import io.swarm4j.model.Reason;
-import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.View;
-import io.swarm4j.volume.internal.VolumeFindings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,85 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks on simulated disks that a tenant's database starts on its own data, or waits and says why.
  */
 @Tag("slow")
-class VolumeDataTest {
-  private static final ServiceSpec DB = ServiceSpec.of("db", "db").withVolume("data", "/data");
-  private static final List<String> NODES = List.of("m1", "w1", "w2");
-
-  private final SimulatedSwarm sim =
-      SimulatedSwarm.builder()
-          .managers(1)
-          .workers(2)
-          .image("db", SimulatedImage.INSTANT.withStopDelay(Duration.ofSeconds(8)))
-          .start();
-  private final SimulatedCluster cluster = sim.cluster();
-  private final Swarm acme = sim.swarm().scopes().create("acme", ScopeQuota.NONE);
-  private final Held data = new Held(sim.swarm().scopes().get("acme").id(), "data");
-
-  @AfterEach
-  void close() {
-    sim.close();
-  }
-
-  private Map<Held, Set<Integer>> disk(String node) {
-    return cluster.machine(node).disk.volumes;
-  }
-
-  private void settle() {
-    sim.pass(Duration.ofSeconds(90));
-  }
-
-  private void createOn(String node, ServiceSpec spec) {
-    NODES.stream()
-        .filter(other -> !other.equals(node))
-        .forEach(other -> sim.swarm().nodes().availability(other, Node.Availability.PAUSE));
-    acme.services().create(spec);
-    settle();
-    NODES.forEach(each -> sim.swarm().nodes().availability(each, Node.Availability.ACTIVE));
-  }
-
-  private List<String> hosts(String service) {
-    return acme.services().tasks(service).stream()
-        .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
-        .map(task -> cluster.machineOf(task.nodeId()))
-        .toList();
-  }
-
-  private void scale(int replicas) {
-    acme.services().scale("db", replicas);
-    settle();
-  }
-
-  private void rebootWithoutDisk() {
-    cluster.powerOff("w1", false);
-    disk("w1").clear();
-    cluster.powerOn("w1");
-    settle();
-  }
-
-  private void copyTo(String node) {
-    disk(node).put(data, new TreeSet<>());
-  }
-
-  private void moveTo(String node) {
-    scale(0);
-    copyTo(node);
-    acme.volumes().accept("data", node);
-    scale(1);
-  }
-
-  private void restore(View backup) {
-    cluster.power().restore(backup);
-    settle();
-  }
-
-  private String doctor() {
-    return String.join("\n", VolumeFindings.all(cluster.view()));
-  }
-
-  private static ServiceSpec preferring(ServiceSpec spec) {
-    return spec.withLabel(ConfirmedRows.POLICY, "prefers");
-  }
-
+class VolumeDataTest extends VolumeFixture {
   private void assertWaits(String why) {
     assertThat(hosts("db")).isEmpty();
     assertThat(acme.services().tasks("db"))
@@ -506,6 +420,30 @@ class VolumeDataTest {
     settle();
     assertThat(ledger.protects(data)).isTrue();
     assertThat(ledger.protects(new Held(null, "unrelated"))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 11})
+  void aWorkersManifestFollowsEachChangeWithinOneSession(int level) {
+    cluster.join(cluster.submit(tx -> tx.put(tx.cluster().withFeatureLevel(level))));
+    VolumeLedger ledger = cluster.machine("w1").ledger;
+    ServiceSpec numbered =
+        preferring(ServiceSpec.of("web", "web").withVolume("up-{{.Task.Slot}}", "/up"));
+    Held uploads = new Held(data.scope(), "up-1");
+    createOn("w1", DB);
+    createOn("w1", numbered);
+    set("w1", Node.Availability.DRAIN);
+    settle();
+    acme.services().remove("web");
+    settle();
+    assertThat(ledger.protects(uploads)).isFalse();
+    acme.services().create(numbered.withReplicas(0));
+    settle();
+    assertThat(ledger.protects(uploads)).isTrue();
+
+    acme.volumes().release("up-1@w1");
+    settle();
+    assertThat(ledger.manifest().entries()).map(entry -> entry.volume()).containsExactly(data);
   }
 
   @Test

@@ -80,6 +80,13 @@ public record CopyFacts(
     return use == null || use.writes();
   }
 
+  /** Checks whether every known use of a copy with these claims has been read-only. */
+  public boolean isOnlyRead(List<Claim> claims) {
+    return !claims.isEmpty()
+        && claims.stream().noneMatch(this::isWriter)
+        && users.values().stream().noneMatch(Use::writes);
+  }
+
   public boolean isRequired() {
     return users.values().stream().anyMatch(Use::requires);
   }

@@ -40,10 +40,18 @@ public record VolumeNeeds(boolean required, List<Need> volumes) {
   /** Returns the remedies for a task that waits for a decision about a volume. */
   public static String remedies(String scope, String volume) {
     return (scope.isEmpty() ? "" : "have the operator ")
-        + "choose a node's copy with swarm4j volume accept "
+        + "choose a node's copy with "
+        + acceptCommand(scope, volume, "NODE")
+        + ", or give the data up with docker volume rm or the label swarm4j.moves.local-data=prefers";
+  }
+
+  /** Returns the command that makes a node's copy the data of a volume. */
+  public static String acceptCommand(String scope, String volume, String node) {
+    return "swarm4j volume accept "
         + (scope.isEmpty() ? "" : "--scope " + scope + " ")
         + volume
-        + " NODE, or give the data up with docker volume rm or the label swarm4j.moves.local-data=prefers";
+        + " "
+        + node;
   }
 
   /** Describes a volume that is missing or was replaced, with the remedies. */

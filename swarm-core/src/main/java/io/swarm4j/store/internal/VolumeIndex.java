@@ -1,6 +1,5 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.Service;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.State;
 import java.util.List;
@@ -15,7 +14,7 @@ public final class VolumeIndex {
   }
 
   /** Returns the volumes that slots have claimed under the name of a service. */
-  public static List<Volume> claimedBy(State state, Service service) {
-    return ReadSet.access().volumesOf(state.in(service.scope()), service.name());
+  public static List<Volume> claimedBy(State state, String scope, String service) {
+    return ReadSet.access().volumesOf(state.in(scope), service);
   }
 }

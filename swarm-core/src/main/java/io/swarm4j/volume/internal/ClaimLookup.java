@@ -107,7 +107,7 @@ final class ClaimLookup {
     boolean job = spec.mode().isJob();
     SlotKey next = new SlotKey.Numbered(slot.number() + 1);
     Stream<Volume> candidates;
-    if (!source.equals(new VolumeName(name.service(), spec, next, name.written()).source())) {
+    if (!source.equals(name.in(next).source())) {
       candidates =
           Stream.of(FIRST, FIRST_OF_JOB).flatMap(key -> scope.volumesClaimed(source, key).stream());
     } else if (job
@@ -150,5 +150,13 @@ final class ClaimLookup {
   static List<Volume> copiesOf(State state, VolumeName name) {
     Service service = state.service(name.service());
     return service == null ? List.of() : VolumeIndex.named(state, service.scope(), name.source());
+  }
+
+  /** Checks whether a job has made a claim. Only a job has slot 0, which outlasts its removal. */
+  static boolean isOfJob(State state, Volume copy, Claim claim) {
+    Service service = state.in(copy.scope()).serviceNamed(claim.service());
+    return service == null
+        ? claim.slot().equals(new SlotKey.Numbered(0))
+        : service.spec().mode().isJob();
   }
 }

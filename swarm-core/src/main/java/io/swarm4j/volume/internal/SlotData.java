@@ -4,6 +4,8 @@ import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.agent.internal.CopyFacts.Doubt;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.store.State;
@@ -14,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * reports all use this answer.
  *
  * <p>A slot that writes keeps the copy that it has claimed. Any other slot follows the writers of
- * the volume, under whatever service name they have run.
+ * the volume, under whatever service name they have run. If there are none, a reader keeps to the
+ * copy of other readers, which an operator may have filled, whereas a writer only {@linkplain
+ * #ofReaders prefers} that copy. {@link FollowedData} adds the preferences of readers and jobs.
  *
  * @param copies the candidates, best first. The list is empty if the slot has no data yet, and has
  *     several entries if writers have used different copies
@@ -72,7 +77,7 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
       written = ofOneOtherSlot(state, name, required);
     }
     if (written.isEmpty()) {
-      return shared.stream().limit(1).toList();
+      return shared.stream().filter(copy -> binds(state, name, copy)).limit(1).toList();
     }
     List<Volume> current = where(written, copy -> doubt(state, copy, slot) == null);
     List<Volume> ranked =
@@ -89,6 +94,45 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
     return agesUnknown || (current.size() == ranked.size() && areSeparate(state, ranked))
         ? ranked.subList(0, 1)
         : ranked;
+  }
+
+  /**
+   * Checks whether a copy that another service has claimed can be a slot's data. A writer is bound
+   * neither to a copy that was only read, nor to the data of another slot of its own service.
+   */
+  static boolean binds(State state, VolumeName name, Volume copy) {
+    return !name.isWritten()
+        || (VolumeCopies.isData(state, copy) && !isOfOtherReplica(state, name, copy));
+  }
+
+  /**
+   * Checks whether a copy holds the data of a slot whose number another replica of a writer has.
+   */
+  static boolean isOfOtherReplica(State state, VolumeName name, Volume copy) {
+    Service service = state.service(name.service());
+    return service != null
+        && !name.follows()
+        && VolumeCopies.writers(state, copy).stream()
+            .map(SlotKey.Numbered::new)
+            .anyMatch(
+                slot ->
+                    !slot.equals(name.slot())
+                        && name.in(slot).source().equals(name.source())
+                        && LastSlots.exists(state, service, slot));
+  }
+
+  /**
+   * Returns a copy that readers use for a slot that has no data yet, or null if there is none. A
+   * writer prefers that copy, so that those readers see what it writes.
+   */
+  static @Nullable Volume ofReaders(State state, VolumeName name) {
+    return Stream.concat(
+            ClaimLookup.shared(state, name, false).stream(),
+            Stream.ofNullable(ClaimLookup.ofOtherSlot(state, name, false)))
+        .filter(copy -> state.node(copy.home()) != null)
+        .filter(copy -> VolumeCopies.of(state, copy).presence() != CopyFacts.Presence.MISSING)
+        .findFirst()
+        .orElse(null);
   }
 
   /**

@@ -6,7 +6,6 @@ import io.swarm4j.agent.internal.VolumeNeeds.Hold;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
@@ -68,17 +67,79 @@ final class StartConditions {
           seen);
     }
     String obstacle = data.obstacle(state, task.nodeId());
-    if (obstacle == null) {
+    if (obstacle == null
+        || FollowedData.isOn(state, name, task.nodeId())
+        || isLeftToJob(state, task, name, data)) {
       return null;
     }
     Volume best = data.copies().get(0);
-    // Removing the volume is no remedy for a task that only stands apart from another service's
-    // data.
+    boolean apart = data.copies().size() == 1 && !best.home().equals(task.nodeId());
     String remedies =
-        data.copies().size() == 1 && !best.home().equals(task.nodeId())
-            ? "copy the task's volumes to one node and run swarm4j volume accept, mount them in separate services, or start without the data with the label swarm4j.moves.local-data=prefers"
+        apart
+            ? remediesApart(state, task, best)
             : VolumeNeeds.remedies(task.scope(), best.qualifiedName());
-    return new Hold(obstacle + "; " + remedies, seen, intactHomes(state, best));
+    String first = apart || data.copies().size() > 1 ? stopUsers(state, task, data.copies()) : "";
+    return new Hold(obstacle + "; " + first + remedies, seen, intactHomes(state, best));
+  }
+
+  /**
+   * Checks whether a job's own copy is outdated only because the service that it ran beside has
+   * moved on. The job keeps that copy without waiting, and is reported as apart from the data.
+   */
+  private static boolean isLeftToJob(State state, Task task, VolumeName name, SlotData data) {
+    Volume own = data.claimed() && name.isWritten() ? data.best() : null;
+    Volume followed = own == null ? null : FollowedData.of(state, name);
+    Service job = state.service(task.serviceId());
+    return own != null
+        && followed != null
+        && job != null
+        && own.home().equals(task.nodeId())
+        && VolumeCopies.of(state, own).doubts().get(data.slot()) == CopyFacts.Doubt.OUTDATED
+        && job.meta().createdAt().isBefore(VolumeCopies.of(state, followed).born());
+  }
+
+  /** Names the services that must stop before the swarm lets a user move or release the copies. */
+  private static String stopUsers(State state, Task task, List<Volume> copies) {
+    List<String> services =
+        copies.stream()
+            .flatMap(copy -> VolumeCatalog.users(state, copy).stream())
+            .filter(
+                user ->
+                    user.isDesiredAlive()
+                        && user.state().isAfter(TaskState.READY)
+                        && !user.id().equals(task.id()))
+            .map(user -> state.specOf(user).name())
+            .distinct()
+            .sorted()
+            .toList();
+    return services.isEmpty()
+        ? ""
+        : (services.size() == 1 ? "stop the service " : "stop the services ")
+            + String.join(", ", services)
+            + ", and then ";
+  }
+
+  /**
+   * Returns the remedies for a task whose node has one part of its data, and lacks the given copy.
+   */
+  private static String remediesApart(State state, Task task, Volume copy) {
+    Node node = state.node(Objects.requireNonNull(task.nodeId()));
+    String move =
+        node == null
+                || !VolumeCopies.writers(
+                        state, ClaimLookup.on(state, copy.scope(), copy.name(), node))
+                    .isEmpty()
+            ? ""
+            : (copy.scope().isEmpty() ? "" : "have the operator ")
+                + "copy that volume to node "
+                + node.hostname()
+                + " and run "
+                + VolumeNeeds.acceptCommand(copy.scope(), copy.qualifiedName(), node.hostname())
+                + ", or ";
+    return move
+        + "give that copy up with docker volume rm "
+        + copy.qualifiedName()
+        + ", and mount it with :ro in services that only read it; the label swarm4j.moves.local-data=prefers starts the task without the data";
   }
 
   /** Returns the homes of all copies of a volume, or none if a copy has lost its data. */
@@ -96,7 +157,8 @@ final class StartConditions {
 
   /** Returns the stopping tasks on a task's node from which the task takes a volume over. */
   private static List<TaskId> formerWriters(State state, Task task, VolumeName name) {
-    if (name.spec().effectiveUpdate().order() == UpdateOrder.START_FIRST) {
+    boolean job = name.spec().mode().isJob() && task.slot() instanceof SlotKey.Numbered;
+    if (!job && name.spec().effectiveUpdate().order() == UpdateOrder.START_FIRST) {
       return List.of();
     }
     return state.tasksOn(Objects.requireNonNull(task.nodeId())).stream()
@@ -110,7 +172,7 @@ final class StartConditions {
             other ->
                 other.serviceId().equals(task.serviceId())
                     ? succeeds(task, other)
-                    : hasLeft(state, other, name) && !hasRunOn(state, task, name))
+                    : hasLeft(state, other, name) && (job || !hasRunOn(state, task, name)))
         .map(Task::id)
         .sorted()
         .toList();
@@ -137,10 +199,7 @@ final class StartConditions {
   /** Checks whether a writer's service has given a volume up, instead of sharing it on purpose. */
   private static boolean hasLeft(State state, Task writer, VolumeName name) {
     Service service = state.service(writer.serviceId());
-    return service == null
-        || service.isRemoved()
-        || service.spec().mode().equals(new ServiceMode.Replicated(0))
-        || !writes(writer, service.spec(), name);
+    return service == null || LastSlots.isStopped(service) || !writes(writer, service.spec(), name);
   }
 
   private static boolean writes(Task task, ServiceSpec spec, VolumeName name) {

@@ -19,6 +19,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -261,12 +263,27 @@ public final class VolumeClaims {
       return;
     }
     SlotData found = SlotData.of(tx, name, required);
+    Volume followed = occasion == Occasion.ADOPTED ? null : FollowedData.toJoin(tx, name);
+    if (followed != null && followed.home().equals(node.id()) && !followed.equals(found.best())) {
+      if (occasion == Occasion.STARTED && name.isWritten()) {
+        VolumeCopies.written(tx, followed);
+      }
+      return;
+    } else if (own == null && isGuest(tx, task, node, name, occasion)) {
+      return;
+    }
     Volume data =
         occasion == Occasion.ADOPTED || (own != null && tx.node(own.home()) == null)
             ? own
             : found.best();
     if (data == null && occasion != Occasion.ADOPTED && required) {
-      data = ClaimLookup.ofOtherSlot(tx, name, true);
+      Volume other = ClaimLookup.ofOtherSlot(tx, name, true);
+      data = other != null && SlotData.binds(tx, name, other) ? other : null;
+    }
+    if (followed != null
+        && !followed.home().equals(node.id())
+        && (data == null || !data.home().equals(node.id()))) {
+      data = followed;
     }
     boolean away = data != null && !data.home().equals(node.id());
     boolean doubtful =
@@ -296,6 +313,30 @@ public final class VolumeClaims {
     }
   }
 
+  /**
+   * Checks whether a task uses a recorded copy only because it has followed a writer to that node.
+   * A claim would tie the slot to the node, and would attract the writer's slot of the same number.
+   */
+  private static boolean isGuest(
+      State state, Task task, Node node, VolumeName name, Occasion occasion) {
+    if (!name.follows() || occasion == Occasion.ADOPTED || !VolumeCopies.areTracked(state)) {
+      return false;
+    }
+    Volume here = ClaimLookup.on(state, task.scope(), name.source(), node);
+    return occasion == Occasion.RESUMED
+        ? !here.claims().isEmpty()
+        : !here.claims().isEmpty()
+            && !name.isWritten()
+            && node.id().equals(FollowedData.node(state, task))
+            && VolumeName.of(task.serviceId(), name.spec(), task.slot()).stream()
+                .allMatch(
+                    each ->
+                        SlotData.of(state, each, DataPolicies.isRequired(state, task))
+                            .copies()
+                            .stream()
+                            .noneMatch(copy -> copy.home().equals(node.id())));
+  }
+
   /** Checks whether a user or a recovery has chosen a copy since the task was created. */
   private static boolean isChosenAfter(State state, Volume copy, Task task) {
     CopyFacts facts = VolumeCopies.of(state, copy);
@@ -311,13 +352,24 @@ public final class VolumeClaims {
       Transaction tx, Task task, Node node, VolumeName name, @Nullable Volume left) {
     Volume here = ClaimLookup.on(tx, task.scope(), name.forTask(task, node), node);
     if (here.claims().isEmpty()) {
-      VolumeCopies.update(tx, here, former -> CopyFacts.of(tx.revision(), tx.now()));
+      VolumeCopies.update(tx, here, former -> renewed(tx, former, name));
     } else if (name.spec().mode().isJob()
         && task.slot() instanceof SlotKey.Numbered slot
         && slot.number() >= MAX_JOB_SLOTS_WITH_CLAIMS) {
       return;
     } else if (!VolumeCopies.writers(tx, here).contains(VolumeCopies.number(task.slot()))) {
       VolumeCopies.doubt(tx, here, VolumeCopies.number(task.slot()), null);
+    }
+    if (name.isWritten() && !VolumeCopies.isData(tx, here)) {
+      // The data begins now, so the writer does not wait if the readers' copy has gone missing.
+      VolumeCopies.update(
+          tx,
+          here,
+          facts ->
+              facts
+                  .withSince(tx.revision())
+                  .withBorn(tx.now())
+                  .withPresence(CopyFacts.Presence.UNSEEN));
     }
     List<Claim> claims = new ArrayList<>(here.claims());
     claims.add(
@@ -328,6 +380,27 @@ public final class VolumeClaims {
             left == null ? null : task.id(),
             left == null ? "" : left.hostname()));
     VolumeCopies.use(tx, tx.put(here.withClaims(claims)), name, DataPolicies.isRequired(tx, task));
+  }
+
+  /**
+   * Returns the facts of a copy that no slot has used until now. A reader or a job does not take
+   * over the data that other services have left there, so their use stays known.
+   */
+  private static CopyFacts renewed(Transaction tx, CopyFacts former, VolumeName name) {
+    Map<String, CopyFacts.Use> left = new TreeMap<>();
+    if (name.follows() && former.presence() == CopyFacts.Presence.PRESENT) {
+      former
+          .users()
+          .forEach(
+              (service, use) -> {
+                if (use.writes() && !service.equalsIgnoreCase(name.spec().name())) {
+                  left.put(service, new CopyFacts.Use(true, false));
+                }
+              });
+    }
+    return CopyFacts.of(tx.revision(), tx.now())
+        .withUsers(left)
+        .withLabels(left.isEmpty() ? Map.of() : former.labels());
   }
 
   static void removeClaim(Transaction tx, Volume volume, @Nullable Claim claim) {
@@ -348,19 +421,44 @@ public final class VolumeClaims {
       return;
     }
     VolumeCopies.written(tx, here);
-    if (doubtful && !required) {
-      int slot = VolumeCopies.number(task.slot());
-      VolumeCopies.doubt(tx, here, slot, null);
-      for (Volume other : ClaimLookup.shared(tx, name, false)) {
-        if (!other.id().equals(here.id())
-            && other.claims().stream()
-                .filter(VolumeCopies.of(tx, other)::isWriter)
-                .filter(claim -> VolumeCopies.number(claim.slot()) == slot)
-                .allMatch(claim -> tx.in(task.scope()).serviceNamed(claim.service()) == null)) {
-          VolumeCopies.doubt(tx, other, slot, CopyFacts.Doubt.OUTDATED);
-        }
+    if (!doubtful || required) {
+      return;
+    }
+    int slot = VolumeCopies.number(task.slot());
+    List<Volume> shared = ClaimLookup.shared(tx, name, false);
+    if (name.spec().mode().isJob()
+        && shared.stream()
+            .anyMatch(
+                copy ->
+                    writers(tx, copy, slot)
+                        .anyMatch(claim -> !ClaimLookup.isOfJob(tx, copy, claim)))) {
+      return; // A job only follows the service that writes, and does not decide about its data.
+    }
+    VolumeCopies.doubt(tx, here, slot, null);
+    for (Volume other : shared) {
+      if (!other.id().equals(here.id()) && hasOnlyRemovedWriters(tx, other, slot)) {
+        VolumeCopies.doubt(tx, other, slot, CopyFacts.Doubt.OUTDATED);
       }
     }
+  }
+
+  /**
+   * Checks whether no existing service keeps a slot's data in a copy. Jobs count only if no other
+   * service has written there.
+   */
+  private static boolean hasOnlyRemovedWriters(State state, Volume copy, int slot) {
+    List<Claim> ofServices =
+        writers(state, copy, slot)
+            .filter(claim -> !ClaimLookup.isOfJob(state, copy, claim))
+            .toList();
+    return (ofServices.isEmpty() ? writers(state, copy, slot) : ofServices.stream())
+        .allMatch(claim -> state.in(copy.scope()).serviceNamed(claim.service()) == null);
+  }
+
+  private static Stream<Claim> writers(State state, Volume copy, int slot) {
+    return copy.claims().stream()
+        .filter(VolumeCopies.of(state, copy)::isWriter)
+        .filter(claim -> VolumeCopies.number(claim.slot()) == slot);
   }
 
   /**

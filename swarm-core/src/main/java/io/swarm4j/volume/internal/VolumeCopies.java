@@ -55,6 +55,11 @@ public final class VolumeCopies {
         && after.featureLevel() >= LEVEL;
   }
 
+  /** Checks whether a change concerns the facts of a copy. */
+  public static boolean isOfFacts(Change change) {
+    return change.latest() instanceof StoredRecord record && record.kind().equals(RECORDS.kind());
+  }
+
   public static CopyFacts of(State state, Volume volume) {
     StoredRecord record = RECORDS.find(state, volume.id());
     return record == null
@@ -91,6 +96,15 @@ public final class VolumeCopies {
         .map(claim -> number(claim.slot()))
         .filter(number -> number > 0)
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /**
+   * Checks whether a copy counts as data, because a slot may have written to it or a user has
+   * accepted it.
+   */
+  static boolean isData(State state, Volume volume) {
+    CopyFacts facts = of(state, volume);
+    return facts.accepted() > 0 || !facts.isOnlyRead(volume.claims());
   }
 
   /** Sets the doubt about a slot's data in a copy, or removes it if {@code doubt} is null. */

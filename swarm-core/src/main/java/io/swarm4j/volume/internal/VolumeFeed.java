@@ -1,6 +1,8 @@
 package io.swarm4j.volume.internal;
 
+import io.swarm4j.agent.internal.ImageVolumes;
 import io.swarm4j.agent.internal.VolumeNeeds;
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
@@ -45,7 +47,7 @@ public final class VolumeFeed {
    *
    * @param volumes the nodes whose manifests may have changed, each with the affected volumes
    * @param complete whether those nodes need complete manifests
-   * @param tasks the tasks whose conditions have changed
+   * @param tasks the tasks whose assignments must be sent again
    */
   public record Affected(Map<NodeId, Set<VolumeId>> volumes, boolean complete, List<Task> tasks) {}
 
@@ -127,6 +129,7 @@ public final class VolumeFeed {
     Map<NodeId, Set<VolumeId>> volumes = new LinkedHashMap<>();
     boolean complete = false;
     boolean mayChangeNeeds = false;
+    boolean mayChangeHolds = false;
     for (Change change : commit.changes()) {
       if (!(change.latest() instanceof Task task)) {
         mayChangeNeeds |= !(change.latest() instanceof StoredRecord record) || record.isReserved();
@@ -134,17 +137,47 @@ public final class VolumeFeed {
         collect(commit, change, volumes);
       } else if (!unstarted.isEmpty() && (change.after() == null || !mayStart(task))) {
         unstarted.remove(task.id());
+        // The reason for a wait names the tasks that use a copy.
+        mayChangeHolds |= change.after() == null || DataPolicies.hasLocalData(view.specOf(task));
       }
     }
     List<Task> tasks =
-        !mayChangeNeeds
-            ? List.of()
-            : unstarted.keySet().stream()
-                .map(view::task)
-                .filter(Objects::nonNull)
-                .filter(task -> !StartConditions.of(view, task).equals(unstarted.get(task.id())))
-                .toList();
-    return new Affected(volumes, complete, tasks);
+        mayChangeNeeds || mayChangeHolds ? withNewNeeds(view, !mayChangeNeeds) : List.of();
+    return new Affected(volumes, complete, withImageVolumes(commit, tasks));
+  }
+
+  /**
+   * Adds the running tasks with mounts once the swarm stores the volumes of images, so that nodes
+   * report them again.
+   */
+  private static List<Task> withImageVolumes(Commit commit, List<Task> tasks) {
+    View view = commit.after();
+    if (view.cluster().featureLevel() < ImageVolumes.LEVEL
+        || commit.changes().stream()
+            .noneMatch(
+                change ->
+                    change.before() instanceof Cluster before
+                        && before.featureLevel() < ImageVolumes.LEVEL)) {
+      return tasks;
+    }
+    return Stream.concat(
+            tasks.stream(),
+            view.tasks().stream()
+                .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
+                .filter(task -> !view.specOf(task).task().container().mounts().isEmpty()))
+        .toList();
+  }
+
+  private List<Task> withNewNeeds(View view, boolean onlyHeld) {
+    return unstarted.entrySet().stream()
+        .filter(
+            sent ->
+                !onlyHeld
+                    || sent.getValue().volumes().stream().anyMatch(need -> need.hold() != null))
+        .map(sent -> view.task(sent.getKey()))
+        .filter(Objects::nonNull)
+        .filter(task -> !StartConditions.of(view, task).equals(unstarted.get(task.id())))
+        .toList();
   }
 
   private void collect(Commit commit, Change change, Map<NodeId, Set<VolumeId>> volumes) {

@@ -4,19 +4,14 @@ import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.agent.internal.CopyFacts.Presence;
 import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
-import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
-import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -49,8 +44,7 @@ public final class VolumeFindings {
         }
       }
       if (DataPolicies.isRequired(state, service.id(), service.spec())) {
-        ofRemovedSlots(state, service)
-            .forEach(problem -> found.add("service " + service.qualifiedName() + ": " + problem));
+        UnusedCopies.ofOlderSlots(state, service).forEach(notice -> found.add(notice.toString()));
       }
     }
     return found.stream().sorted().toList();
@@ -90,77 +84,42 @@ public final class VolumeFindings {
 
   /** Describes why a task that has started lacks the current data of a volume, if it does. */
   private static Optional<String> lackOf(State state, Task task, VolumeName name) {
-    Volume own = ClaimLookup.own(state, name);
-    if (own == null || !VolumeName.checked(state, task).contains(name)) {
+    if (!name.isChecked(state, task.scope())) {
       return Optional.empty();
     }
-    if (task.isDesiredAlive() && task.state() == TaskState.RUNNING) {
-      boolean required = DataPolicies.isRequired(state, task);
-      SlotData data = SlotData.of(state, name, required);
-      List<Volume> newer = SlotData.writtenElsewhere(state, name, own, required, data.slot());
-      String obstacle =
-          (newer.isEmpty() ? data : new SlotData(newer, false, data.slot()))
-              .obstacle(state, task.nodeId());
-      if (obstacle != null) {
-        return Optional.of(obstacle);
-      }
+    Volume own = ClaimLookup.own(state, name);
+    String obstacle =
+        task.isDesiredAlive() && task.state() == TaskState.RUNNING
+            ? currentData(state, task, name).obstacle(state, task.nodeId())
+            : null;
+    if (obstacle != null) {
+      return Optional.of(obstacle);
     }
-    return VolumeCopies.of(state, own).startedWithout().contains(task.id())
+    return own != null && VolumeCopies.of(state, own).startedWithout().contains(task.id())
         ? Optional.of("volume " + own.name() + " was missing or outdated on node " + own.hostname())
         : Optional.empty();
   }
 
-  /**
-   * Describes each slot that a scale-down has removed although it has older data than a kept slot.
-   */
-  public static List<String> ofRemovedSlots(State state, Service service) {
-    if (!(service.spec().mode() instanceof ServiceMode.Replicated)
-        || !DataPolicies.hasLocalData(service.spec())) {
-      return List.of();
+  /** Returns the data that a running task should see, wherever its constraints allow it to run. */
+  static SlotData currentData(State state, Task task, VolumeName name) {
+    boolean required = DataPolicies.isRequired(state, task);
+    SlotData data = SlotData.of(state, name, required);
+    Volume followed = FollowedData.of(state, name);
+    if (followed != null) {
+      return new SlotData(
+          followed.home().equals(task.nodeId()) ? List.of() : List.of(followed),
+          false,
+          data.slot());
     }
-    Map<Claim, Volume> kept = new LinkedHashMap<>();
-    Map<Claim, Volume> removed = new LinkedHashMap<>();
-    for (Volume volume : VolumeIndex.claimedBy(state, service)) {
-      for (Claim claim : volume.claims()) {
-        if (claim.service().equalsIgnoreCase(service.name())
-            && mountOf(service, claim).isPresent()) {
-          boolean exists =
-              state.tasksIn(service.id(), claim.slot()).stream()
-                  .anyMatch(task -> task.desiredState() != TaskState.REMOVE);
-          (exists ? kept : removed).put(claim, volume);
-        }
-      }
+    Volume own = ClaimLookup.own(state, name);
+    if (own == null && !name.follows()) {
+      return new SlotData(List.of(), false, data.slot());
     }
-    List<String> found = new ArrayList<>();
-    removed.values().removeAll(kept.values());
-    removed.forEach(
-        (claim, volume) ->
-            kept.entrySet().stream()
-                .filter(other -> mountOf(service, other.getKey()).equals(mountOf(service, claim)))
-                .filter(
-                    other ->
-                        VolumeCopies.of(state, volume)
-                            .born()
-                            .isBefore(VolumeCopies.of(state, other.getValue()).born()))
-                .findFirst()
-                .ifPresent(
-                    other ->
-                        found.add(
-                            "the removed slot "
-                                + claim
-                                + " has older data in volume "
-                                + volume.qualifiedName()
-                                + " than the kept slot "
-                                + other.getKey()
-                                + "; scale the service up to use that data again, or release the volume")));
-    return found;
-  }
-
-  private static Optional<String> mountOf(Service service, Claim claim) {
-    return VolumeName.of(service.id(), service.spec(), claim.slot()).stream()
-        .filter(name -> name.isPlain() && name.isWritten() && name.source().equals(claim.source()))
-        .map(VolumeName::written)
-        .findFirst();
+    List<Volume> newer =
+        own == null
+            ? List.of()
+            : SlotData.writtenElsewhere(state, name, own, required, data.slot());
+    return newer.isEmpty() ? data : new SlotData(newer, false, data.slot());
   }
 
   /**

@@ -13,6 +13,9 @@ import io.swarm4j.store.State;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,15 +109,15 @@ public final class VolumeHomes {
   }
 
   /**
-   * Returns the node that the scheduler tries first for a task, or null if there is no preference.
-   * This is normally the node that has the data of the task's slot. A slot without data prefers the
-   * node where {@linkplain ClaimLookup#ofOtherSlot another service} has its volume.
+   * Returns the node for which a task may briefly wait, or null if there is none. This is normally
+   * the node that has the data of the task's slot. A slot without data prefers the node where
+   * {@linkplain ClaimLookup#ofOtherSlot another service} has its volume.
    *
    * <p>If the task requires its data but the swarm knows no such node, a node that has reported a
    * volume with the right name is preferred. This finds the volumes that the swarm has forgotten
    * because they were created after the backup from which it was restored.
    */
-  public static @Nullable NodeId preferred(State state, Task task) {
+  public static @Nullable NodeId expected(State state, Task task) {
     NodeId home = home(state, task);
     if (home != null) {
       return home;
@@ -126,7 +129,7 @@ public final class VolumeHomes {
               ? Optional.ofNullable(SlotData.of(state, name, required).best())
                   .orElseGet(() -> ClaimLookup.ofOtherSlot(state, name, required))
               : null;
-      if (other != null && state.node(other.home()) != null) {
+      if (other != null && state.node(other.home()) != null && SlotData.binds(state, name, other)) {
         return other.home();
       }
     }
@@ -139,6 +142,49 @@ public final class VolumeHomes {
             .map(VolumeName::source)
             .toList();
     return UnrecordedVolumes.holder(Confinement.whole(state), task.scope(), names);
+  }
+
+  /**
+   * Returns the node that the scheduler tries for a task before it considers others, or null if
+   * there is no preference. That is the {@linkplain #expected expected} node, or else one on which
+   * readers wait for what the task will write.
+   */
+  public static @Nullable NodeId preferred(State state, Task task) {
+    NodeId expected = expected(state, task);
+    return expected != null
+        ? expected
+        : VolumeName.of(task.serviceId(), state.specOf(task), task.slot()).stream()
+            .filter(
+                name ->
+                    name.isWritten() && name.hasHome(state, DataPolicies.isRequired(state, task)))
+            .flatMap(name -> Stream.ofNullable(SlotData.ofReaders(state, name)))
+            .map(Volume::home)
+            .filter(node -> !sharesFilesNeedlessly(state, task, node))
+            .findFirst()
+            .orElse(null);
+  }
+
+  /**
+   * Checks whether a task would write to the same copy as another replica on a node, although a
+   * node without such a copy is available. No preference is worth that risk to the data.
+   */
+  static boolean sharesFilesNeedlessly(State state, Task task, NodeId node) {
+    Set<NodeId> taken =
+        VolumeName.checked(state, task).stream()
+            .filter(name -> !name.follows())
+            .flatMap(
+                name ->
+                    ClaimLookup.copiesOf(state, name).stream()
+                        .filter(copy -> SlotData.isOfOtherReplica(state, name, copy)))
+            .map(Volume::home)
+            .collect(Collectors.toSet());
+    return taken.contains(node)
+        && Confinement.whole(state).nodes().stream()
+            .anyMatch(
+                other ->
+                    other.isSchedulable()
+                        && !taken.contains(other.id())
+                        && DataPolicies.allows(state.specOf(task), other));
   }
 
   private static @Nullable NodeId lastNode(State state, ServiceId service, SlotKey slot) {

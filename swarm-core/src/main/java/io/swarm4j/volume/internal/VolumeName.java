@@ -35,6 +35,11 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
         .toList();
   }
 
+  /** Returns the same mount of another slot of the service. */
+  VolumeName in(SlotKey other) {
+    return new VolumeName(service, spec, other, written);
+  }
+
   /**
    * Returns the volume name with only the template placeholders for the service and the slot
    * expanded. Placeholders for the task and the node are left as they are, so the result is the
@@ -88,6 +93,14 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
 
   boolean isWritten() {
     return mounts().anyMatch(mount -> !mount.readOnly());
+  }
+
+  /**
+   * Checks whether the slot is a reader or a job, which {@linkplain FollowedData follow} a writer.
+   * Global services never do.
+   */
+  boolean follows() {
+    return slot instanceof SlotKey.Numbered && (!isWritten() || spec.mode().isJob());
   }
 
   Stream<Mount> mounts() {
@@ -166,16 +179,21 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
     }
   }
 
+  /** Returns the volumes of a task that are {@linkplain #isChecked checked}. */
+  static List<VolumeName> checked(State state, Task task) {
+    return of(task.serviceId(), state.specOf(task), task.slot()).stream()
+        .filter(name -> name.isChecked(state, task.scope()))
+        .toList();
+  }
+
   /**
-   * Returns the volumes whose data is on one node. A Compose project shares its volumes among
+   * Checks whether the volume's data is on one node. A Compose project shares its volumes among
    * nodes.
    */
-  static List<VolumeName> checked(State state, Task task) {
-    ServiceSpec spec = state.specOf(task);
-    return ComposeProject.includes(spec) && task.scope().isEmpty()
-        ? List.of()
-        : of(task.serviceId(), spec, task.slot()).stream()
-            .filter(name -> name.isPlain() && name.outlivesTask() && name.hasHome(state, true))
-            .toList();
+  boolean isChecked(State state, String scope) {
+    return !(ComposeProject.includes(spec) && scope.isEmpty())
+        && isPlain()
+        && outlivesTask()
+        && hasHome(state, true);
   }
 }

@@ -15,12 +15,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the slots of a stack that must run on one node. Two slots are <em>neighbors</em> if they
@@ -37,15 +41,21 @@ public final class VolumeNeighbors {
   private static final Duration MAX_DEPLOYMENT = Duration.ofMinutes(1);
 
   private record Slot(Service service, SlotKey key, List<VolumeName> volumes) {
-    /** Returns a key for each volume. Replicas that mount the same name have different volumes. */
-    List<String> data() {
+    /**
+     * Returns a key for each volume. Replicas that mount the same name have different volumes,
+     * unless they {@linkplain FollowedData follow} the same slot of a writer.
+     *
+     * @param writers the numbers of the slots that write to each volume
+     */
+    List<String> data(Map<String, NavigableSet<Integer>> writers) {
       return volumes.stream()
-          .map(
-              name ->
-                  name.source()
-                      + "#"
-                      + (name.written().contains(".Task.Slot") ? 1 : VolumeCopies.number(key)))
+          .map(name -> name.source() + "#" + number(name, writers.get(name.source())))
           .toList();
+    }
+
+    private int number(VolumeName name, @Nullable NavigableSet<Integer> writers) {
+      int own = name.written().contains(".Task.Slot") ? 1 : VolumeCopies.number(key);
+      return writers != null && name.follows() ? FollowedData.slot(writers, own) : own;
     }
   }
 
@@ -73,15 +83,23 @@ public final class VolumeNeighbors {
             .toList());
   }
 
+  /** Returns the slots that a service has, or that it is about to get. */
   private static Stream<Slot> slots(State state, Service service) {
     ServiceMode mode = service.spec().mode();
-    IntStream numbers =
-        mode instanceof ServiceMode.Replicated replicated
-            ? IntStream.rangeClosed(1, Math.max(1, Math.min(MAX_SLOTS, replicated.replicas())))
-            : IntStream.of(0);
+    Stream<Integer> numbers = Stream.of(0);
+    if (mode instanceof ServiceMode.Replicated replicated) {
+      NavigableSet<Integer> slots = LastSlots.current(state, service);
+      slots.addAll(LastSlots.toResume(state, service));
+      for (int free = 1;
+          slots.size() < Math.max(1, Math.min(MAX_SLOTS, replicated.replicas()));
+          free++) {
+        slots.add(free);
+      }
+      numbers = slots.stream().limit(MAX_SLOTS);
+    }
     return mode.isGlobal()
         ? Stream.empty()
-        : numbers.mapToObj(number -> slot(state, service, new SlotKey.Numbered(number)));
+        : numbers.map(number -> slot(state, service, new SlotKey.Numbered(number)));
   }
 
   /** Returns a slot, followed by its neighbors. */
@@ -96,14 +114,33 @@ public final class VolumeNeighbors {
                         !(slot.service.id().equals(first.service.id())
                             && slot.key.equals(first.key)))
                 .toList());
+    // Once a followed copy exists, FollowedData alone decides whether the slot joins it.
+    boolean follows = first.volumes.stream().anyMatch(name -> FollowedData.of(state, name) != null);
+    Map<String, NavigableSet<Integer>> writers =
+        follows ? Map.of() : writers(Stream.concat(group.stream(), rest.stream()));
     for (int i = 0; i < group.size(); i++) {
-      List<String> data = group.get(i).data();
+      List<String> data = group.get(i).data(writers);
       List<Slot> next =
-          rest.stream().filter(slot -> !Collections.disjoint(data, slot.data())).toList();
+          rest.stream().filter(slot -> !Collections.disjoint(data, slot.data(writers))).toList();
       group.addAll(next);
       rest.removeAll(next);
     }
     return group;
+  }
+
+  /** Returns the numbers of the slots that write to each volume. */
+  private static Map<String, NavigableSet<Integer>> writers(Stream<Slot> slots) {
+    Map<String, NavigableSet<Integer>> writers = new HashMap<>();
+    slots.forEach(
+        slot ->
+            slot.volumes.stream()
+                .filter(name -> !name.follows())
+                .forEach(
+                    name ->
+                        writers
+                            .computeIfAbsent(name.source(), any -> new TreeSet<>())
+                            .add(slot.number(name, null))));
+    return writers;
   }
 
   private static List<NodeId> allowed(State state, List<Slot> group) {
@@ -137,6 +174,12 @@ public final class VolumeNeighbors {
     if (group.size() < 2) {
       return List.of();
     }
+    return candidates(state, group).stream()
+        .filter(node -> !VolumeHomes.sharesFilesNeedlessly(state, task, node))
+        .toList();
+  }
+
+  private static List<NodeId> candidates(State state, List<Slot> group) {
     List<NodeId> allowed = allowed(state, group);
     List<Volume> existing = existing(state, group);
     if (!existing.isEmpty()) {
@@ -215,7 +258,8 @@ public final class VolumeNeighbors {
     return !atOnce
         && stack.stream().anyMatch(other -> isWithin(tx, other, DEPLOYMENT_PAUSE))
         && tx.nodes().size() > 1
-        && VolumeHomes.preferred(tx, task) == null;
+        && VolumeHomes.preferred(tx, task) == null
+        && FollowedData.node(tx, task) == null;
   }
 
   private static boolean isWithin(Transaction tx, Service service, Duration age) {

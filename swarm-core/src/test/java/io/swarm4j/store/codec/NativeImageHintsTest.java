@@ -11,6 +11,7 @@ import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.history.Chunk;
 import io.swarm4j.store.internal.LostRevisions;
 import io.swarm4j.store.internal.QueuedRequest;
+import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.VolumeProbes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ class NativeImageHintsTest {
             LogEntry.class,
             StoreObject.class,
             Chunk.class,
+            LastSlots.Stops.class,
             LostRevisions.class,
             QueuedRequest.class,
             VolumeProbes.Question.class,

@@ -30,7 +30,6 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.ConcurrentVolumeWriters;
-import io.swarm4j.volume.internal.VolumeFindings;
 import io.swarm4j.volume.internal.VolumeNotices;
 import io.swarm4j.volume.internal.WriterWarnings;
 import java.time.Duration;
@@ -417,8 +416,6 @@ public record Convergences(
    */
   private List<Problem> remarks(Service service) {
     List<Problem> all = new ArrayList<>(VolumeExplainer.awayFromData(view, service));
-    VolumeFindings.ofRemovedSlots(view, service)
-        .forEach(text -> all.add(new Problem(null, service.name(), TaskState.RUNNING, null, text)));
     all.addAll(ServiceProblems.stopping(view, service));
     view.tasksOf(service.id()).stream()
         .filter(task -> task.isDesiredAlive() && !StaleImages.noteOf(task).isEmpty())

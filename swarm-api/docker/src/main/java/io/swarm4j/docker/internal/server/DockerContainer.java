@@ -554,7 +554,8 @@ final class DockerContainer extends EngineTask
             null,
             List.copyOf(ports),
             attached ? null : address)
-        .withLocalVolumes(fence.localVolumes(found));
+        .withLocalVolumes(fence.localVolumes(found))
+        .withImageVolumes(DeclaredVolumes.belowMounts(found));
   }
 
   @Override

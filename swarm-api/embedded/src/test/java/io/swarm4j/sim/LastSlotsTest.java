@@ -1,0 +1,114 @@
+package io.swarm4j.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.model.Notice;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that a service with local volumes leaves zero replicas in the slots that it had last. */
+@Tag("slow")
+class LastSlotsTest extends VolumeFixture {
+  private List<String> slots(String service) {
+    return acme.services().tasks(service).stream()
+        .filter(Task::isDesiredAlive)
+        .map(task -> task.slot().toString())
+        .sorted()
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"scale", "quick scale", "new leader", "recreate", "rename", "template"})
+  void aDatabaseReturnsToTheCopyThatItLastWrote(String way) {
+    ServiceSpec db =
+        way.equals("template")
+            ? ServiceSpec.of("db", "db").withVolume("data-{{.Task.Slot}}", "/data")
+            : DB;
+    keepOnlySecondSlot(db);
+    String name = way.equals("rename") || way.equals("template") ? "pg" : "db";
+    switch (way) {
+      case "scale" -> scale(0);
+      case "quick scale" -> acme.services().scale("db", 0);
+      case "new leader" -> {
+        scale(0);
+        cluster.deposeLeader();
+        settle();
+      }
+      default -> acme.services().remove("db");
+    }
+    acme.services().apply(db.withName(name));
+    settle();
+
+    assertThat(slots(name)).containsExactly("2");
+    assertThat(hosts(name)).containsExactly("w2");
+  }
+
+  @Test
+  void theLastSlotsComeFirstAndInAscendingOrder() {
+    acme.services().create(DB.withReplicas(3));
+    settle();
+    cluster.crashTask(acme.tasks().get("db.1").id(), 1);
+    sim.pass(Duration.ofSeconds(1));
+    scale(2);
+    assertThat(slots("db")).containsExactly("2", "3");
+
+    for (List<String> expected :
+        List.of(List.of("2", "3"), List.of("2"), List.of("1", "2"), List.of("1"))) {
+      scale(0);
+      scale(expected.size());
+      assertThat(slots("db")).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void releasingTheLastCopyForgetsItsSlot() {
+    keepOnlySecondSlot(DB);
+    scale(0);
+    acme.volumes().release("data@w2");
+    assertThat(cluster.view().records("swarm4j.last-slots")).isEmpty();
+    scale(1);
+    assertThat(hosts("db")).containsExactly("w1");
+  }
+
+  @Test
+  void nothingIsStoredForAServiceThatHasOnlyHadItsFirstSlot() {
+    createOn("w1", DB);
+    scale(0);
+    assertThat(cluster.view().records("swarm4j.last-slots")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStopBelowLevel11IsOnlyReported(boolean upgradedMeanwhile) {
+    cluster.join(cluster.submit(tx -> tx.put(tx.cluster().withFeatureLevel(10))));
+    keepOnlySecondSlot(DB);
+    scale(0);
+    assertThat(cluster.view().cluster().featureLevel()).isEqualTo(10);
+    if (upgradedMeanwhile) {
+      sim.swarm().finishUpgrade();
+    }
+    scale(1);
+
+    assertThat(hosts("db")).containsExactly("w1");
+    assertNotice(Notice.Kind.DATA_LEFT_BEHIND, "db", "db.2 has newer data in volume data@w2");
+    assertThat(doctor()).isEmpty();
+    acme.volumes().release("data@w2");
+    assertThat(notices(Notice.Kind.DATA_LEFT_BEHIND)).isEmpty();
+  }
+
+  @Test
+  void anOrdinaryScaleDownCausesNoNotice() {
+    acme.services().create(DB.withReplicas(2));
+    settle();
+    for (int replicas : List.of(0, 2, 1, 0, 1)) {
+      scale(replicas);
+      assertThat(notices(Notice.Kind.DATA_LEFT_BEHIND)).isEmpty();
+    }
+  }
+}
