@@ -71,9 +71,9 @@ class ScopeWalkTest {
     confined(Jobs.class, "cancelRequest discardRequest rescheduleRequest retryRequest");
     confined(Stacks.class, "await awaitConverged deploy deployText list logs remove services");
     confined(Stacks.class, "tasks warnings");
-    confined(Networks.class, "addPool create get holders list remove usage");
-    confined(Secrets.class, "addVersion create get list remove rotate updateLabels users");
-    confined(Configs.class, "addVersion create get list remove rotate updateLabels users");
+    confined(Networks.class, "addPool apply create get holders list remove usage");
+    confined(Secrets.class, "addVersion apply create get list remove rotate updateLabels users");
+    confined(Configs.class, "addVersion apply create get list remove rotate updateLabels users");
     confined(Swarm.class, "control transact");
     confined(Records.class, "find get kind list put remove watch");
     confined(SwarmVolumes.class, "accept delete explain get list release");
