@@ -119,7 +119,6 @@ public final class ManagerPart implements AutoCloseable {
   private final Manager manager;
   private final ManagerAssembly assembly;
   private final ReadBarrier reads;
-  private final ManagerProbe probe;
   private final ManagerHealth health;
   private final ProgressWatch progress;
   private final RivalGroups rivals;
@@ -164,7 +163,7 @@ public final class ManagerPart implements AutoCloseable {
       @Nullable HostDataPlane dataPlane,
       Consumer<FromManager> toSelf) {
     this.settings = settings;
-    this.probe = new ManagerProbe(this, node);
+    this.health = new ManagerHealth(this, node);
     this.audit = audit;
     this.calls = calls;
     this.own = own;
@@ -229,8 +228,8 @@ public final class ManagerPart implements AutoCloseable {
           new AutolockReconciler(
               manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
       Loop checks = resources.own(group.loops().newLoop("swarm-" + name + "-health"));
-      health = new ManagerHealth(probe, checks);
-      progress = new ProgressWatch(new ProgressProbe(this, node, probe), checks);
+      health.start(checks);
+      progress = new ProgressWatch(this, node, checks);
       comparison =
           resources.own(
               new StateComparison(
@@ -384,7 +383,7 @@ public final class ManagerPart implements AutoCloseable {
 
   /** Returns the Raft address of the last leader to which this manager could not connect. */
   String unreachableLeader() {
-    return probe.unreachableLeader();
+    return health.unreachableLeader();
   }
 
   Eligibility eligibility() {
@@ -522,7 +521,7 @@ public final class ManagerPart implements AutoCloseable {
    * while that manager is still replaying its log.
    */
   private CompletionStage<Void> barrier() {
-    return probe
+    return health
         .track(group.barrier())
         .thenCompose(
             read -> {
@@ -788,7 +787,7 @@ public final class ManagerPart implements AutoCloseable {
 
     @Override
     public @Nullable Status judgeGroup(NodeIdentity caller, String groupOfCaller) {
-      probe.calledBy(caller.node());
+      health.calledBy(caller.node());
       return rivals.rejection(caller.node(), groupOfCaller);
     }
 

@@ -1,8 +1,12 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.internal.Host;
 import io.swarm4j.model.internal.Trouble;
+import io.swarm4j.node.internal.rpc.NodeProtocol;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Question;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Callbacks;
+import io.swarm4j.time.internal.CpuShare;
 import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
 import java.util.Collections;
@@ -13,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +28,17 @@ import org.jspecify.annotations.Nullable;
  * <p>A stall is only reported, because it is unknown whether moving work or a restart would help.
  * The checks run on a loop that does not access the disk. Time is measured by counting checks, so a
  * pause of the JVM does not count. The results may be read on any thread.
+ *
+ * <p>The checks reach the manager only through the methods from {@link #failover} on, which tests
+ * override.
  */
-final class ProgressWatch {
+class ProgressWatch {
   private static final Duration PERIOD = Duration.ofMillis(500);
 
   /** The least time without progress. It exceeds the time limit of a single read. */
   private static final Duration MIN_STALL = Duration.ofSeconds(12);
+
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
 
   /** The routes that are probed. */
   enum Route {
@@ -37,34 +47,17 @@ final class ProgressWatch {
     CALLBACKS
   }
 
-  /** The manager that is watched. The methods are called on the loop of the checks. */
-  interface Subject {
-    Duration failover();
-
-    /** Checks whether the manager votes and knows a leader. */
-    boolean hasLeader();
-
-    /**
-     * Checks whether the probes should succeed. That needs a leader in reach, and a manager that
-     * has no known trouble and is not catching up.
-     */
-    boolean shouldProgress();
-
-    /** Returns the part of a period that counts, which is less than 1 if CPU time is short. */
-    double cpuWeight();
-
-    CompletionStage<?> probe(Route route);
-  }
-
-  private final Subject manager;
+  private final ManagerPart part;
+  private final MemberNode node;
   private final Loop loop;
   private final Map<Route, Probe> probes = new EnumMap<>(Route.class);
   private volatile @Nullable Trouble stall;
   private volatile boolean hasCalled;
 
   /** Starts the checks, which end when the loop is closed. */
-  ProgressWatch(Subject manager, Loop loop) {
-    this.manager = manager;
+  ProgressWatch(ManagerPart part, MemberNode node, Loop loop) {
+    this.part = part;
+    this.node = node;
     this.loop = loop;
     for (Route route : Route.values()) {
       probes.put(route, new Probe(route));
@@ -90,11 +83,10 @@ final class ProgressWatch {
 
   private void check() {
     loop.schedule(PERIOD, this::check);
-    Duration limit =
-        Collections.max(List.of(manager.failover().multipliedBy(3).dividedBy(2), MIN_STALL));
+    Duration limit = Collections.max(List.of(failover().multipliedBy(3).dividedBy(2), MIN_STALL));
     boolean waiting = probes.values().stream().anyMatch(probe -> probe.overdue);
-    boolean counts = waiting && manager.shouldProgress();
-    Duration step = Duration.ofNanos(counts ? (long) (PERIOD.toNanos() * manager.cpuWeight()) : 0);
+    boolean counts = waiting && shouldProgress();
+    Duration step = Duration.ofNanos(counts ? (long) (PERIOD.toNanos() * cpuWeight()) : 0);
     Trouble found = null;
     for (Probe probe : probes.values()) {
       probe.stalled = counts && probe.overdue ? probe.stalled.plus(step) : Duration.ZERO;
@@ -106,6 +98,60 @@ final class ProgressWatch {
       probe.sendIfDue();
     }
     stall = found;
+  }
+
+  Duration failover() {
+    return part.health().failover();
+  }
+
+  /** Checks whether the manager votes and knows a leader. */
+  boolean hasLeader() {
+    return !node.awaitsFormation()
+        && part.leader() != null
+        && part.group().voters().contains(part.id().toString());
+  }
+
+  /**
+   * Checks whether the probes should succeed. That needs a reachable leader, and a manager that has
+   * no known trouble and is not catching up.
+   */
+  boolean shouldProgress() {
+    return hasLeader()
+        && node.hasSession()
+        && part.health().cause().isEmpty()
+        && !part.group().health().catchingUp()
+        && !part.health().hasBacklog();
+  }
+
+  /** Returns the part of a period that counts, which is less than 1 if CPU time is short. */
+  double cpuWeight() {
+    return CpuShare.weight();
+  }
+
+  CompletionStage<?> probe(Route route) {
+    return switch (route) {
+      case CALLS -> part.caughtUp().thenCompose(current -> callLeader());
+      case WATCHES ->
+          onAllHosts(host -> CompletableFuture.runAsync(() -> {}, host.watches().loop()));
+      case CALLBACKS -> onAllHosts(host -> host.taskAccess().callbacksProgress());
+    };
+  }
+
+  /**
+   * Calls the leader over the connection of forwarded writes, with a question that any version
+   * answers.
+   */
+  private CompletionStage<Void> callLeader() {
+    return part.manager().isLeading()
+        ? CompletableFuture.completedFuture(null)
+        : node.calls()
+            .call(NodeProtocol.RESOLVE, new Question("localhost", List.of()), CALL_LIMIT)
+            .thenAccept(answer -> {});
+  }
+
+  private CompletionStage<?> onAllHosts(Function<Host, CompletableFuture<?>> probe) {
+    return CompletableFuture.allOf(
+        node.hosts().stream().map(probe).toArray(CompletableFuture[]::new));
   }
 
   /** The state of the probes of one route, which is confined to the loop. */
@@ -125,10 +171,10 @@ final class ProgressWatch {
     }
 
     void sendIfDue() {
-      if (!underWay && untilDue.compareTo(Duration.ZERO) <= 0 && manager.hasLeader()) {
+      if (!underWay && untilDue.compareTo(Duration.ZERO) <= 0 && hasLeader()) {
         underWay = true;
         Callbacks.whenComplete(
-            CompletableFuture.completedFuture(route).thenCompose(manager::probe),
+            CompletableFuture.completedFuture(route).thenCompose(ProgressWatch.this::probe),
             (done, failed) -> loop.execute(() -> answered(failed)));
       }
     }
@@ -137,7 +183,7 @@ final class ProgressWatch {
       underWay = false;
       overdue = failed != null;
       failure = failed;
-      untilDue = overdue ? PERIOD : manager.failover();
+      untilDue = overdue ? PERIOD : failover();
       if (!overdue && route == Route.CALLS) {
         hasCalled = true;
       }

@@ -25,76 +25,76 @@ class ManagerHealthTest {
   private final Manager b = new Manager("b");
   private final List<Manager> all = List.of(a, b, new Manager("c"));
 
-  private final class Manager implements ManagerHealth.Subject {
+  private final class Manager extends ManagerHealth {
     private final String id;
-    private final ManagerHealth health;
     private Cause fault;
     private boolean busy;
     private double cpuWeight = 1;
 
     Manager(String id) {
+      super(null, null);
       this.id = id;
-      this.health = new ManagerHealth(this, time.newLoop(id));
+      start(time.newLoop(id));
     }
 
     @Override
-    public String id() {
+    String id() {
       return id;
     }
 
     @Override
-    public Duration failover() {
+    Duration failover() {
       return FAILOVER;
     }
 
     @Override
-    public Optional<Trouble> fault() {
+    Optional<Trouble> fault() {
       return Optional.ofNullable(fault).map(cause -> new Trouble(cause, "a fault"));
     }
 
     @Override
-    public double cpuWeight() {
+    double cpuWeight() {
       return cpuWeight;
     }
 
-    Optional<Cause> cause() {
-      return health.cause().map(Trouble::cause);
+    Optional<Cause> foundCause() {
+      return cause().map(Trouble::cause);
     }
 
     @Override
-    public boolean isLoopBusy() {
+    boolean isLoopBusy() {
       return busy;
     }
 
     @Override
-    public boolean isLeading() {
+    boolean isLeading() {
       return leader().equals(id);
     }
 
     @Override
-    public String leader() {
+    String leader() {
       return leaders.get(leaders.size() - 1);
     }
 
     @Override
-    public boolean hasSession() {
+    boolean hasSession() {
       return !firewalled.contains(leader()) && !stopped.contains(leader()) && !stopped.contains(id);
     }
 
     @Override
-    public Optional<Trouble> blockedDirection() {
+    Optional<Trouble> blockedDirection() {
       return firewalled.contains(id) || stopped.contains(leader())
           ? Optional.of(new Trouble(Cause.NO_ENTRIES, "no entries"))
           : Optional.empty();
     }
 
     @Override
-    public List<ManagerHealth.Voter> voters() {
+    List<Voter> voters() {
       return all.stream()
           .filter(other -> other != this)
           .map(
               other ->
-                  new ManagerHealth.Voter(
+                  new Voter(
                       other.id,
                       !stopped.contains(other.id) && !stopped.contains(id),
                       other.hasSession(),
@@ -103,7 +103,7 @@ class ManagerHealthTest {
     }
 
     @Override
-    public void transferLeadership(String successor, Runnable onFailure) {
+    void transferLeadership(String successor, Runnable onFailure) {
       leaders.add(successor);
     }
   }
@@ -114,8 +114,8 @@ class ManagerHealthTest {
     time.advance(Duration.ofHours(1));
 
     assertThat(leaders).containsExactly("a", "b", "c");
-    assertThat(a.cause()).contains(Cause.NO_ENTRIES);
-    assertThat(a.health.givesUpWorkers()).isTrue();
+    assertThat(a.foundCause()).contains(Cause.NO_ENTRIES);
+    assertThat(a.givesUpWorkers()).isTrue();
   }
 
   @Test
@@ -123,7 +123,7 @@ class ManagerHealthTest {
     firewalled.addAll(List.of("a", "b", "c"));
     time.advance(Duration.ofMinutes(4));
     assertThat(leaders).containsExactly("a", "b", "c", "a");
-    assertThat(a.health.isUncallable()).isTrue();
+    assertThat(a.isUncallable()).isTrue();
 
     time.advance(Duration.ofHours(1));
     assertThat(leaders).as("after pauses of 5, 10 and 20 minutes").hasSize(1 + 4 * 3);
@@ -144,7 +144,7 @@ class ManagerHealthTest {
     stopped.addAll(List.of("a", "c"));
     time.advance(Duration.ofHours(1));
 
-    assertThat(b.health.cause()).isEmpty();
+    assertThat(b.cause()).isEmpty();
     assertThat(leaders).containsExactly("a");
   }
 
@@ -152,8 +152,8 @@ class ManagerHealthTest {
   void briefFaultsMoveNoWorker() {
     for (int round = 0; round < 10; round++) {
       b.fault = Cause.DISK_FULL;
-      assertThat(time.runUntil(b.health::givesUpWorkers, Duration.ofSeconds(2))).isFalse();
-      assertThat(b.cause()).contains(Cause.DISK_FULL);
+      assertThat(time.runUntil(b::givesUpWorkers, Duration.ofSeconds(2))).isFalse();
+      assertThat(b.foundCause()).contains(Cause.DISK_FULL);
       b.fault = null;
       time.advance(Duration.ofSeconds(1));
     }
@@ -180,14 +180,14 @@ class ManagerHealthTest {
   void blockedManagerStepsAsideAndLaterAsksForARestart() {
     a.busy = true;
     time.advance(Duration.ofSeconds(9));
-    assertThat(a.health.cause()).isEmpty();
+    assertThat(a.cause()).isEmpty();
 
     time.advance(FAILOVER);
     assertThat(leaders).containsExactly("a", "b");
-    assertThat(a.cause()).contains(Cause.BLOCKED);
+    assertThat(a.foundCause()).contains(Cause.BLOCKED);
 
     time.advance(Duration.ofMinutes(5));
-    assertThat(a.cause()).contains(Cause.BLOCKED_FOR_GOOD);
+    assertThat(a.foundCause()).contains(Cause.BLOCKED_FOR_GOOD);
   }
 
   @Test
@@ -196,7 +196,7 @@ class ManagerHealthTest {
     a.cpuWeight = 0.02;
     time.advance(Duration.ofMinutes(8));
 
-    assertThat(a.cause()).isEmpty();
+    assertThat(a.foundCause()).isEmpty();
     assertThat(leaders).containsExactly("a");
   }
 
@@ -204,6 +204,6 @@ class ManagerHealthTest {
   void leaderBehindAFirewallGivesUpItsWorkersWithinTwiceTheFailoverTime() {
     firewalled.add("a");
 
-    assertThat(time.runUntil(a.health::givesUpWorkers, FAILOVER.multipliedBy(2))).isTrue();
+    assertThat(time.runUntil(a::givesUpWorkers, FAILOVER.multipliedBy(2))).isTrue();
   }
 }

@@ -24,31 +24,35 @@ class ProgressWatchTest {
   private boolean shouldProgress = true;
   private double cpuWeight = 1;
   private int probes;
-  private final ProgressWatch watch = new ProgressWatch(new Manager(), time.newLoop("health"));
+  private final ProgressWatch watch = new Watch();
 
-  private final class Manager implements ProgressWatch.Subject {
+  private final class Watch extends ProgressWatch {
+    Watch() {
+      super(null, null, time.newLoop("health"));
+    }
+
     @Override
-    public Duration failover() {
+    Duration failover() {
       return FAILOVER;
     }
 
     @Override
-    public boolean hasLeader() {
+    boolean hasLeader() {
       return true;
     }
 
     @Override
-    public boolean shouldProgress() {
+    boolean shouldProgress() {
       return shouldProgress;
     }
 
     @Override
-    public double cpuWeight() {
+    double cpuWeight() {
       return cpuWeight;
     }
 
     @Override
-    public CompletionStage<?> probe(Route route) {
+    CompletionStage<?> probe(Route route) {
       probes++;
       return answers.getOrDefault(route, CompletableFuture.completedFuture(null));
     }
