@@ -57,7 +57,8 @@ class ScopeWalkTest {
     decide(Decision.PART, Swarm.class, "configs history jobs knownHistory networks secrets");
     decide(Decision.PART, Swarm.class, "records services stacks tasks volumes");
     decide(Decision.PART, Services.class, "asGiven");
-    confined(Swarm.class, "as await close imageResolver knownView name nameServers nodeAddresses");
+    confined(Swarm.class, "as await close detach imageResolver knownView name nameServers");
+    confined(Swarm.class, "nodeAddresses");
     confined(Swarm.class, "portProblems scope time view watch watchEvents watchInBatches");
     confined(Services.class, "apply await awaitConverged create explain get health image list");
     confined(Services.class, "logs plan remove rollback rollbackTo scale tasks update uri");
