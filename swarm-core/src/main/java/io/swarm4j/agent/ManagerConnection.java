@@ -6,6 +6,7 @@ import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.time.Chance;
@@ -403,7 +404,9 @@ final class ManagerConnection {
     if (message.manifest() != null) {
       volumes.receive(
           Encoded.read(VolumeManifest.class, message.manifest()),
-          !message.complete() && !message.updates().isEmpty());
+          !message.complete()
+              && message.updates().stream()
+                  .anyMatch(update -> update.task().state().isBefore(TaskState.STARTING)));
     }
     listener.assigned(message);
   }
