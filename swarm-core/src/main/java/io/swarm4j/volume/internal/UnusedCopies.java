@@ -34,7 +34,7 @@ final class UnusedCopies {
 
   private UnusedCopies() {}
 
-  /** Returns a notice if a slot has left its data in a copy. */
+  /** Returns a notice if a slot has left its data in a copy, or if the copy has diverged. */
   static Optional<Notice> ofMovedSlot(State state, Volume copy) {
     List<Volume> others =
         VolumeIndex.named(state, copy.scope(), copy.name()).stream()
@@ -45,14 +45,17 @@ final class UnusedCopies {
         others.stream().filter(other -> hasMovedFrom(state, copy, other)).findFirst().orElse(null);
     boolean left =
         successor != null || (facts.presence() != Presence.UNSEEN && isDeserted(state, copy));
-    if (!left || facts.presence() == Presence.MISSING || !isOnOneNode(state, copy)) {
+    boolean diverged = !others.isEmpty() && facts.doubts().containsValue(CopyFacts.Doubt.DIVERGED);
+    if (!(left || diverged) || facts.presence() == Presence.MISSING || !isOnOneNode(state, copy)) {
       return Optional.empty();
     }
     return Optional.of(
         new Notice(
             Notice.Kind.DATA_LEFT_BEHIND,
             "volume " + UnrecordedVolumes.qualifiedName(copy),
-            "a slot has left data in volume " + copy.name() + " on node " + copy.hostname(),
+            left
+                ? "a slot has left data in volume " + copy.name() + " on node " + copy.hostname()
+                : SlotData.describe(copy, CopyFacts.Doubt.DIVERGED),
             remedy(state, copy, successor)));
   }
 
