@@ -105,7 +105,7 @@ final class Rules {
     return noClasses()
         .that()
         .haveNameNotMatching(
-            ".*\\.(Eligibility|OutdatedTasks|Scheduling\\$ConstraintsOnly|sim\\.Vacancies|sim\\.QuotasAreKept.*)")
+            ".*\\.(Eligibility|OutdatedTasks|RequestLedger|Scheduling\\$ConstraintsOnly|sim\\.Vacancies|sim\\.QuotasAreKept.*)")
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(
@@ -272,7 +272,7 @@ final class Rules {
   static ArchRule onlyListedClassesAccessAllScopes() {
     return CompositeArchRule.of(
             onlyCall(
-                "RequestReceipts|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes|DataPolicies|InternalRecords|WriterWarnings|NodeProcess",
+                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes|DataPolicies|InternalRecords|WriterWarnings|NodeProcess",
                 Confinement.class,
                 "whole"))
         .and(

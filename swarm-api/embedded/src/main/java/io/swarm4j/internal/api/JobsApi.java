@@ -8,6 +8,7 @@ import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.queue.NewRequest;
 import io.swarm4j.internal.queue.QueueReport;
 import io.swarm4j.internal.queue.RequestWrites;
+import io.swarm4j.internal.records.SharedEnqueues;
 import io.swarm4j.internal.records.TransactCall;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
@@ -128,7 +129,7 @@ public record JobsApi(Host host) implements Jobs {
       String job, Map<String, String> parameters, @Nullable Instant due, @Nullable String key) {
     NewRequest request = new NewRequest(host, job, parameters, due, key);
     UpdateCall.refuseBlocking();
-    if (host.join(host.commitOrder().sharedEnqueues().store(host, request))) {
+    if (host.join(SharedEnqueues.store(host, request))) {
       return Optional.of(request.id());
     }
     Enqueuing call = new Enqueuing(host, request);

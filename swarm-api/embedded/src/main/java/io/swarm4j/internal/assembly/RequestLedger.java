@@ -11,6 +11,7 @@ import io.swarm4j.internal.api.JobsApi;
 import io.swarm4j.internal.queue.NewRequest;
 import io.swarm4j.internal.queue.QueueReport;
 import io.swarm4j.internal.queue.RequestWrites;
+import io.swarm4j.internal.records.SharedEnqueues;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
@@ -119,9 +120,7 @@ public final class RequestLedger {
   /** Enqueues a request as a blocking call does, which may share its write with other calls. */
   CompletionStage<?> enqueueShared(Host host, String id) {
     NewRequest request = new NewRequest(host, QUEUED_JOB, Map.of("id", id), null, null);
-    return host.commitOrder()
-        .sharedEnqueues()
-        .store(host, request)
+    return SharedEnqueues.store(host, request)
         .thenAccept(stored -> answered(id, Optional.of(request.id()).filter(any -> stored)));
   }
 

@@ -36,7 +36,7 @@ public final class CommitOrder {
   private record Caller(Thread thread, @Nullable ScopeId scope, String actor) {}
 
   private final Map<Caller, Lane> lanes = new HashMap<>();
-  private final SharedEnqueues sharedEnqueues = new SharedEnqueues();
+  private final WaitingEnqueues waitingEnqueues = new WaitingEnqueues();
   private final Loop timers;
   private final Executor results;
 
@@ -67,9 +67,9 @@ public final class CommitOrder {
     return place;
   }
 
-  /** Returns the batches of the blocking enqueues, which have no order among their threads. */
-  public SharedEnqueues sharedEnqueues() {
-    return sharedEnqueues;
+  /** Returns the blocking enqueues, which have no order among their threads. */
+  WaitingEnqueues waitingEnqueues() {
+    return waitingEnqueues;
   }
 
   /** Checks whether the current thread has pending transactions that its next call must follow. */

@@ -3,8 +3,9 @@ package io.swarm4j.internal.records;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.queue.NewRequest;
+import io.swarm4j.internal.records.WaitingEnqueues.Caller;
+import io.swarm4j.internal.records.WaitingEnqueues.Waiter;
 import io.swarm4j.model.OutcomeUnknownException;
-import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
@@ -13,12 +14,7 @@ import io.swarm4j.write.internal.Premise;
 import io.swarm4j.write.internal.RequestContext;
 import io.swarm4j.write.internal.RequestReceipts;
 import io.swarm4j.write.internal.RetryGuard;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +29,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class SharedEnqueues {
-  private record Caller(@Nullable ScopeId scope, String actor) {}
-
-  /** A request whose caller waits for the result, which says whether the request is stored. */
-  private record Waiter(
-      NewRequest request, RequestContext context, CompletableFuture<Boolean> result) {}
 
   private record Outcome(List<Premise> premises) implements Premise.Stated {
     @Override
@@ -46,8 +37,7 @@ public final class SharedEnqueues {
     }
   }
 
-  /** The requests that wait for the next batch, for each caller that has a batch in flight. */
-  private final Map<Caller, Queue<Waiter>> waiting = new HashMap<>();
+  private SharedEnqueues() {}
 
   /**
    * Tries to store a request together with those of other threads.
@@ -55,7 +45,7 @@ public final class SharedEnqueues {
    * @return a stage that completes with false if the request has certainly not been stored, so that
    *     the caller must enqueue it alone. It completes on the swarm's own threads
    */
-  public CompletionStage<Boolean> store(Host host, NewRequest request) {
+  public static CompletionStage<Boolean> store(Host host, NewRequest request) {
     return host.call(
         context -> {
           // A hook may take any time to answer, and the thread's earlier transactions go first.
@@ -66,46 +56,32 @@ public final class SharedEnqueues {
             return CompletableFuture.completedFuture(false);
           }
           return UpdateCall.send(
-              () -> join(host, new Waiter(request, context, new CompletableFuture<>())));
+              () ->
+                  join(
+                      host,
+                      new Waiter(
+                          request.size(),
+                          tx -> request.store(tx, context.actor(), true),
+                          context,
+                          new CompletableFuture<>())));
         });
   }
 
-  private CompletionStage<Boolean> join(Host host, Waiter waiter) {
-    host.watches().untilClosed(waiter.result);
-    waiter.context.failWhenAbandoned(waiter.result);
-    Caller caller = new Caller(host.scopeId(), waiter.context.actor());
-    synchronized (this) {
-      Queue<Waiter> others = waiting.get(caller);
-      if (others != null) {
-        others.add(waiter);
-        return waiter.result;
-      }
-      waiting.put(caller, new ArrayDeque<>());
+  private static CompletionStage<Boolean> join(Host host, Waiter waiter) {
+    host.watches().untilClosed(waiter.result());
+    waiter.context().failWhenAbandoned(waiter.result());
+    Caller caller = new Caller(host.scopeId(), waiter.context().actor());
+    if (!host.commitOrder().waitingEnqueues().addIfBusy(caller, waiter)) {
+      new Batch(host, caller, List.of(waiter)).submit();
     }
-    new Batch(host, caller, List.of(waiter)).submit();
-    return waiter.result;
-  }
-
-  /** Takes as many waiting requests as a transaction may have, or ends the caller's turn. */
-  private synchronized List<Waiter> takeNext(Caller caller) {
-    Queue<Waiter> others = waiting.getOrDefault(caller, new ArrayDeque<>(0));
-    List<Waiter> taken = new ArrayList<>();
-    int bytes = 0;
-    while (!others.isEmpty() && taken.size() < Draft.MAX_WRITES && bytes < Draft.MAX_BYTES / 2) {
-      taken.add(others.remove());
-      bytes += taken.get(taken.size() - 1).request.size();
-    }
-    if (taken.isEmpty()) {
-      waiting.remove(caller);
-    }
-    return taken;
+    return waiter.result();
   }
 
   /**
    * The requests that share a receipt. A retry omits the requests whose callers have given up, and
    * adds none. Whichever attempt is committed therefore has all requests that are still awaited.
    */
-  private final class Batch {
+  private static final class Batch {
     private final Host host;
     private final Caller caller;
     private final List<Waiter> waiters;
@@ -133,16 +109,16 @@ public final class SharedEnqueues {
 
     /** Submits an attempt, which is given up as soon as one of its callers stops waiting. */
     void submit() {
-      List<Waiter> awaited = waiters.stream().filter(each -> !each.result.isDone()).toList();
+      List<Waiter> awaited = waiters.stream().filter(each -> !each.result().isDone()).toList();
       if (awaited.isEmpty()) {
         end();
         return;
       }
       CompletableFuture<@Nullable Void> abandoned = new CompletableFuture<>();
       for (Waiter waiter : awaited) {
-        var unused = waiter.context.abandoned().thenAccept(abandoned::complete);
+        var unused = waiter.context().abandoned().thenAccept(abandoned::complete);
       }
-      RequestContext first = awaited.get(0).context;
+      RequestContext first = awaited.get(0).context();
       RequestContext context =
           new RequestContext(first.actor(), first.time(), first.deadline(), abandoned);
       try {
@@ -162,7 +138,7 @@ public final class SharedEnqueues {
       String scope = host.scope();
       TransactionApi.requireLive(tx, scope, null);
       refused = true;
-      awaited.forEach(each -> each.request.store(tx.in(scope), caller.actor, true));
+      awaited.forEach(each -> each.store().accept(tx.in(scope)));
       refused = false;
       tx.put(receipt);
       guard.wrote(tx);
@@ -175,31 +151,34 @@ public final class SharedEnqueues {
     private void answered(@Nullable Throwable failure) {
       Throwable cause = failure == null ? null : Failures.cause(failure);
       if (cause == null) {
-        waiters.forEach(each -> each.result.complete(true));
+        waiters.forEach(each -> each.result().complete(true));
       } else if (PendingCommit.isTransient(cause) && !refused) {
         inDoubt = guard.hasWritten();
         waiters.stream()
-            .filter(each -> each.context.isExpired())
-            .forEach(each -> each.result.completeExceptionally(cause));
+            .filter(each -> each.context().isExpired())
+            .forEach(each -> each.result().completeExceptionally(cause));
         host.watches().loop().schedule(PendingCommit.PAUSE, this::submit);
         return;
       } else if (cause instanceof OutcomeUnknownException) {
-        waiters.forEach(each -> each.result.completeExceptionally(cause));
+        waiters.forEach(each -> each.result().completeExceptionally(cause));
       } else if (inDoubt) {
         UnavailableException unclear =
             new UnavailableException(
                 "the request may have been stored, because the leader has not answered, and a further attempt was refused: "
                     + cause.getMessage(),
                 cause);
-        waiters.forEach(each -> each.result.completeExceptionally(unclear));
+        waiters.forEach(each -> each.result().completeExceptionally(unclear));
       } else {
-        waiters.forEach(each -> each.result.complete(false));
+        waiters.forEach(each -> each.result().complete(false));
       }
       end();
     }
 
     private void end() {
-      List<Waiter> next = takeNext(caller);
+      List<Waiter> next =
+          host.commitOrder()
+              .waitingEnqueues()
+              .takeNext(caller, Draft.MAX_WRITES, Draft.MAX_BYTES / 2);
       if (!next.isEmpty()) {
         new Batch(host, caller, next).submit();
       }

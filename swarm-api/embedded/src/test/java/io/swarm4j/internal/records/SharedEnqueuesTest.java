@@ -44,7 +44,7 @@ class SharedEnqueuesTest {
 
   private CompletableFuture<Boolean> store(String job, String who) {
     NewRequest request = new NewRequest(host, job, Map.of("who", who), null, null);
-    return host.commitOrder().sharedEnqueues().store(host, request).toCompletableFuture();
+    return SharedEnqueues.store(host, request).toCompletableFuture();
   }
 
   private List<CompletableFuture<Boolean>> storeAll(String... names) {
