@@ -47,6 +47,15 @@ public final class AppliedRevision {
     }
   }
 
+  /**
+   * Forgets the applied revision, because the following revisions belong to another history.
+   *
+   * @since 0.11.0
+   */
+  public synchronized void rewind() {
+    revision = 0;
+  }
+
   private synchronized @Nullable Waiter poll(long reached) {
     revision = Math.max(revision, reached);
     Waiter first = waiters.peek();

@@ -103,6 +103,14 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private boolean dirty = true;
   private boolean applying;
   private volatile long applied;
+
+  /**
+   * The highest revision that the balancer has received. A plan gets at least this revision,
+   * because the balancer ignores lower ones, and the revision falls when the node changes its Raft
+   * group.
+   */
+  private long submitted;
+
   private volatile List<ClosedPort> problems = List.of();
   private boolean retrying;
   private volatile boolean closed;
@@ -281,16 +289,15 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       }
     }
     applying = true;
-    submit(balancer, revision, plan)
+    submitted = Math.max(submitted, revision);
+    submit(balancer, submitted, plan)
         .whenComplete(
             (result, failure) ->
                 loop.execute(
                     () -> {
                       applying = false;
                       if (failure == null) {
-                        if (result.revision() != revision) {
-                          cache.clear(); // The balancer has ignored the plan.
-                        }
+
                         plan.retryLater(result.bindFailures(), cache);
                         plan.opened(result.listening());
                         inForce(revision, plan.problems(result.bindFailures()));

@@ -199,6 +199,11 @@ public final class KernelNode {
     KernelConfig config = intended.config(view, namespaces);
     missing = intended.missing();
     outlooks = intended.outlooks();
+    if (config.revision() < applied.revision()) {
+      // The node has changed to a Raft group with lower revisions, which the plane would ignore.
+      applied.rewind();
+      plane.startOver();
+    }
     applying = config;
     long asOf = generation;
     if (encryptionCheckDue) {

@@ -99,6 +99,11 @@ public final class KernelPlane implements AutoCloseable {
     return onLoop(() -> enforce(config));
   }
 
+  /** Makes the plane apply the next configuration in full, whatever its revision is. */
+  void startOver() {
+    loop.execute(() -> kernelStateKnown = false);
+  }
+
   private long enforce(KernelConfig wanted) {
     KernelConfig present = inForce;
     if (present != null && kernelStateKnown && wanted.revision() < present.revision()) {

@@ -112,6 +112,23 @@ class KernelNodeTest {
   }
 
   @Test
+  void aStateWithALowerRevisionReplacesTheWholeConfiguration() {
+    swarm.reach(swarm.task(web, 1), TaskState.ASSIGNED);
+    long revision = swarm.view().revision();
+    loop.execute(
+        () -> node.reset(View.of(revision + 1_000_000, List.of(swarm.view().cluster(), self))));
+    time.settle();
+    told.clear();
+
+    follow();
+    time.settle();
+
+    assertThat(told)
+        .anyMatch(line -> line.contains("addr add " + address() + "/24 dev " + bridge()));
+    assertThat(node.appliedRevision()).isEqualTo(revision);
+  }
+
+  @Test
   void aTaskOfANetworkWithIpv6WaitsForBothAddressesOfTheNode() {
     Network dual = swarm.network(NetworkSpecBuilder.builder().name("dual").ipv6(true).build());
     Service six = swarm.service(AllocatorFixture.spec("six", "dual"));
