@@ -481,7 +481,8 @@ final class RaftNode implements AutoCloseable {
   }
 
   LogHealth health() {
-    return new LogHealth(trouble(), lagging || stateMachine.isCatchingUp());
+    return new LogHealth(
+        trouble(), lagging || stateMachine.isCatchingUp(), stateMachine.progress());
   }
 
   /** Returns the reason why this member cannot work at the moment. */
@@ -490,6 +491,14 @@ final class RaftNode implements AutoCloseable {
     ThreadWatch watch = threadWatch;
     if (hasFailed() || own == null || watch == null) {
       return Optional.empty();
+    }
+    if (stateMachine.progress().isBehind()) {
+      return Optional.of(
+          new Trouble(
+              Cause.STATE_BEHIND,
+              "the state of manager "
+                  + options.id()
+                  + " lacks confirmed writes that its log has applied, so the manager only votes. Move its data directory away, and let it join again; see docs/recovery.md#the-states-of-managers-differ"));
     }
     if (stateMachine.needsSnapshot()) {
       return Optional.of(

@@ -7,6 +7,7 @@ import io.swarm4j.raft.internal.ratis.LeaderRequests;
 import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.internal.LogProgress;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Time;
 import java.io.IOException;
@@ -79,6 +80,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
 
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final Object calls = new Object();
+  private final LogProgress progress = new LogProgress();
   private long revision;
   private boolean leading;
   private int featureLevel;
@@ -300,6 +302,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
     if (loaded != null) {
       synchronized (calls) {
         revision = loaded.state().revision();
+        progress.applied(loaded.at().getIndex(), revision);
         rotation.restored(loaded.at().getIndex());
         trackFeatureLevel(loaded.state().cluster());
         replica.restore(loaded.state());
@@ -448,6 +451,10 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
     return super.truncate(index);
   }
 
+  LogProgress progress() {
+    return progress;
+  }
+
   boolean isApplyingThread() {
     return Thread.currentThread().equals(applier);
   }
@@ -498,6 +505,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
       for (LogEntry next : entries) {
         accepted &= accept(next, at);
       }
+      progress.applied(at.getIndex(), revision);
       updateLastAppliedTermIndex(at);
       snapshots.applied(at, revision, data.remaining(), replica);
     }
@@ -507,6 +515,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
   private boolean rotate(ByteBuffer entry, TermIndex at) {
     synchronized (calls) {
       boolean accepted = rotation.apply(entry, at.getIndex());
+      progress.applied(at.getIndex(), revision);
       updateLastAppliedTermIndex(at);
       if (accepted) {
         LOG.info("the data key was rotated: index={} keys={}", at.getIndex(), seal.ring());
@@ -556,6 +565,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
           entry.term(),
           revision + 1,
           at.getTerm());
+      progress.rejected();
       return false;
     }
     revision++;
@@ -629,7 +639,7 @@ final class ReplicaStateMachine extends BaseStateMachine implements LeaderReques
         var info = server.getDivision(getGroupId()).getInfo();
         // Checks that this member still leads. If leadership was lost in the meantime,
         // notifyNotLeader has already been called.
-        if (info.isLeader() && !halted && !unloaded) {
+        if (info.isLeader() && !halted && !unloaded && !progress.isBehind()) {
           leading = true;
           proposals.begin(info.getCurrentTerm());
           replica.leadershipGained(info.getCurrentTerm());

@@ -40,6 +40,8 @@ public record Trouble(Cause cause, String message) {
     LEADER_UNREACHABLE(Effect.BROKEN),
     /** A thread of the manager or of its log has stopped applying entries. */
     BLOCKED(Effect.BROKEN),
+    /** The manager has a lower revision than another manager at the same log index. */
+    STATE_BEHIND(Effect.BROKEN),
     VOTERS_LOST(Effect.BROKEN),
     DISK_STALLED(Effect.BROKEN),
     DISK_FULL(Effect.BROKEN),

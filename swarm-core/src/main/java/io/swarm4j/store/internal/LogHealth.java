@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * the public methods of the log must not mention internal types.
  *
  * @param catchingUp whether the log is receiving a snapshot, or lags behind its leader
+ * @param progress the position of the state in the log, which stays up to date
  */
-public record LogHealth(Optional<Trouble> trouble, boolean catchingUp) {
-  public static final LogHealth WELL = new LogHealth(Optional.empty(), false);
+public record LogHealth(Optional<Trouble> trouble, boolean catchingUp, LogProgress progress) {
+  public static final LogHealth WELL = new LogHealth(Optional.empty(), false, new LogProgress());
 
   private static volatile @Nullable Function<Log, LogHealth> reader;
 
