@@ -107,6 +107,16 @@ public final class Dispatcher implements Reconciler {
     controlLoop = newControlLoop;
   }
 
+  /**
+   * Records that a worker has called, but still belongs to another Raft group. A new leader then
+   * waits longer before it replaces the worker's tasks. May be called from any thread.
+   *
+   * @since 0.11.0
+   */
+  public void calledFromOtherGroup(NodeId worker) {
+    loop.execute(() -> liveness.calledFromOtherGroup(worker));
+  }
+
   void fenceWith(StorageFencing reconciler) {
     fencing = reconciler;
   }

@@ -92,6 +92,7 @@ final class NodeLiveness {
 
   private final Deque<NodeId> unmarked = new ArrayDeque<>();
   private final ReconnectGrace reconnectGrace;
+  private final GroupChanges groupChanges;
   private final SilenceTimers silence;
   private final Downtimes downtimes;
   private @Nullable ControlLoop controlLoop;
@@ -111,6 +112,7 @@ final class NodeLiveness {
     this.reconnectGrace =
         new ReconnectGrace(
             loop, managers, () -> NodeTiming.of(store.view().cluster().spec()).heartbeat());
+    this.groupChanges = new GroupChanges(loop);
     this.silence = new SilenceTimers(loop, this::leaseExpired);
     this.downtimes = new Downtimes(loop);
     store.onCommit(downtimes::committed);
@@ -121,6 +123,7 @@ final class NodeLiveness {
     disconnectedAt.remove(session.node);
     restarts.remove(session.node);
     unfitAt.remove(session.node);
+    groupChanges.forget(session.node);
     session.lastContact = MonotonicTime.now(loop);
     session.heartbeatPeriod = period();
     session.expiry =
@@ -210,7 +213,8 @@ final class NodeLiveness {
         && node.status().state() == NodeState.UNKNOWN
         && reconnectGrace.covers(node)) {
       reconnectGrace.await(control, id, Duration.ZERO, later -> markExpired(later, id));
-    } else {
+    } else if (control == null
+        || !groupChanges.defer(control, node, later -> markExpired(later, id))) {
       LOG.info("node {} ({}) is down: its lease has expired", node.hostname(), id);
       Node down = node.withStatus(node.status().withLeaseExpired(tx.now()));
       tx.put(down);
@@ -517,7 +521,14 @@ final class NodeLiveness {
     disconnectedAt.remove(node);
     restarts.remove(node);
     unfitAt.remove(node);
+    groupChanges.forget(node);
     silence.cancel(node);
+  }
+
+  void calledFromOtherGroup(NodeId worker) {
+    if (store.view().node(worker) != null) {
+      groupChanges.called(worker);
+    }
   }
 
   void forgetRegistrations(NodeId node) {
@@ -595,7 +606,11 @@ final class NodeLiveness {
 
   private void giveUpUnknown(Transaction tx, NodeId id) {
     Node node = tx.node(id);
-    if (node != null && node.status().state() == NodeState.UNKNOWN && !silence.isRunning(id)) {
+    if (node != null
+        && node.status().state() == NodeState.UNKNOWN
+        && !silence.isRunning(id)
+        && !groupChanges.defer(
+            Objects.requireNonNull(control), node, later -> giveUpUnknown(later, id))) {
       mark(tx, id, NodeState.DOWN, "heartbeat failure for node in \"unknown\" state");
     }
   }
@@ -605,6 +620,7 @@ final class NodeLiveness {
     control = null;
     silence.end();
     reconnectGrace.end();
+    groupChanges.end();
     registrations.clear();
     disconnectedAt.clear();
     restarts.clear();
