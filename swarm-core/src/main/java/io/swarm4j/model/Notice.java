@@ -47,7 +47,9 @@ public record Notice(Kind kind, String subject, String text, String remedy) {
      * A tenant has a network with IPv6, and the node's firewall restricts only the IPv4 traffic of
      * tasks.
      */
-    FIREWALL_ONLY_FOR_IPV4
+    FIREWALL_ONLY_FOR_IPV4,
+    /** A manager could not compare its state with that of another manager. */
+    STATE_NOT_COMPARED
   }
 
   /** Returns the notice as one line for users. */

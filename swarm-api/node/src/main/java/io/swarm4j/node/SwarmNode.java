@@ -23,6 +23,7 @@ import io.swarm4j.node.internal.MemberNode;
 import io.swarm4j.node.internal.NodeLifecycle.State;
 import io.swarm4j.node.internal.NodeLifecycle.Status;
 import io.swarm4j.node.internal.Recovery;
+import io.swarm4j.node.internal.Rehearsal;
 import io.swarm4j.node.internal.config.AddressSelection;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.config.NodeSettings;
@@ -706,7 +707,8 @@ public final class SwarmNode implements AutoCloseable {
       noteReadiness(present);
     }
     return wasReady
-        && (present == null || !present.troubles().hasLostLog())
+        && (present == null
+            || !(present.troubles().hasLostLog() || present.troubles().isBehindItsLog()))
         && !status.state().isClosingOrClosed();
   }
 
@@ -740,6 +742,9 @@ public final class SwarmNode implements AutoCloseable {
     }
     if (part != null) {
       part.comparison().differences().forEach(each -> found.add(each.toString()));
+    }
+    if (Rehearsal.isOf(configuredSettings)) {
+      found.add(Rehearsal.NOTICE);
     }
     return found;
   }

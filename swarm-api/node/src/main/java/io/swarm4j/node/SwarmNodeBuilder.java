@@ -23,6 +23,7 @@ import io.swarm4j.model.HostNames;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.node.internal.Recovery;
+import io.swarm4j.node.internal.Rehearsal;
 import io.swarm4j.node.internal.config.AddressSelection;
 import io.swarm4j.node.internal.config.Advertised;
 import io.swarm4j.node.internal.config.HostPort;
@@ -53,6 +54,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +108,7 @@ public final class SwarmNodeBuilder {
   private @Nullable Duration failover;
   private boolean failoverChosen;
   private @Nullable Path fenceCommand;
+  private @Nullable String group;
   private Time time = new RealTime();
 
   SwarmNodeBuilder(Path directory) {
@@ -648,7 +651,8 @@ public final class SwarmNodeBuilder {
    */
   public SwarmNode start() {
     checkMembership();
-    NodeSettings settings = settings();
+    boolean rehearses = NodeDirectory.isRehearsal(directory);
+    NodeSettings settings = rehearses ? Rehearsal.isolate(settings()) : settings();
     new WorkerOverview(addedRuntimes, time.now())
         .logInCluster(members == null ? List.of() : members.entries());
     NodeDirectory opened = NodeDirectory.open(directory, unlockKey);
@@ -659,8 +663,11 @@ public final class SwarmNodeBuilder {
     SwarmNode node =
         Closeables.startOrUndo(() -> new SwarmNode(settings, opened, seeds), opened::close);
     try {
+      if (group != null) {
+        saveGroup(opened, group);
+      }
       boolean recovered = Recovery.awaitsTakeOver(opened);
-      if (members != null) {
+      if (members != null && !rehearses) {
         node.form(members, secrets, clusterId, recovered);
       } else {
         new FormationFile(directory).delete();
@@ -712,6 +719,15 @@ public final class SwarmNodeBuilder {
             .orThrow();
       }
     }
+  }
+
+  private void saveGroup(NodeDirectory opened, String chosen) {
+    if (!opened.hasMembership() || opened.hasLogEntries()) {
+      throw new ConflictException(
+          directory
+              + " does not belong to a worker, and only a worker can follow another Raft group; omit the group, and let a manager join with an empty data directory");
+    }
+    opened.saveGroup(chosen);
   }
 
   private void checkMembership() {
@@ -836,6 +852,50 @@ public final class SwarmNodeBuilder {
           }
         });
     return start();
+  }
+
+  /**
+   * Restores a backup into an empty data directory for inspection, and starts this node as an
+   * isolated manager. This is safe beside the running swarm. The node contacts and admits no other
+   * node, starts no task, and runs no fence command. It ignores this builder's addresses, members,
+   * runtimes and admission hooks. The directory remains a rehearsal at each later {@link #start}.
+   *
+   * <p>See {@code docs/recovery.md} in the manual.
+   *
+   * @param file the backup file
+   * @param key the key that was returned when the backup was written
+   * @return the running node, which the caller must close
+   * @throws io.swarm4j.model.NotFoundException if the file does not exist
+   * @throws ConflictException if the data directory already holds a node, or if the backup is that
+   *     of an embedded swarm
+   * @throws SwarmException if the backup is damaged or the key is wrong
+   * @since 0.11.0
+   */
+  public SwarmNode rehearse(Path file, String key) {
+    new Recovery(Rehearsal.isolate(settings()), unlockKey).restore(file, key, swarm -> {});
+    return start();
+  }
+
+  /**
+   * Makes a worker change to another Raft group of its swarm when it starts. By default, a worker
+   * follows a restored or recovered swarm only after its own group has shown no leader for 30 s.
+   * {@link #start} throws a {@link ConflictException} if the node is not a worker.
+   *
+   * @param id the group's id, which the worker's log and the doctor name
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the id is not a UUID
+   * @since 0.11.0
+   */
+  public SwarmNodeBuilder followGroup(String id) {
+    Check.of("SwarmNode")
+        .that(
+            id.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"),
+            "followGroup",
+            id,
+            "the id of a Raft group, which is a UUID; copy it from the worker's log or the doctor")
+        .orThrow();
+    group = UUID.fromString(id).toString();
+    return this;
   }
 
   private Recovery recovery() {

@@ -12,6 +12,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
+import io.swarm4j.node.internal.Rehearsal;
 import io.swarm4j.node.internal.config.RestartDeadline;
 import io.swarm4j.store.seal.LockedException;
 import io.swarm4j.time.RealTime;
@@ -74,6 +75,8 @@ public class NodeCommand implements Callable<Integer> {
           "--dry-run",
           "--backup",
           "--restore",
+          "--rehearse",
+          "--follow-group",
           "--key");
 
   /** The mutually exclusive options that determine how the node creates or joins a swarm. */
@@ -299,6 +302,9 @@ public class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    if (recovery.rehearses(data)) {
+      runtime.withoutEngine();
+    }
     if (checksRestart) {
       Properties running = new Properties();
       running.load(new InputStreamReader(System.in, UTF_8));
@@ -437,8 +443,13 @@ public class NodeCommand implements Callable<Integer> {
     NodeSeat seat = NodeSeat.of(node);
     NodeMetrics metrics = endpoints.own(new NodeMetrics(seat));
     endpoints.own(serve(node, seat, metrics, forTasks));
-    endpoints.own(remote.serve(seat, metrics, runtime.engine(images), out));
-    endpoints.own(monitor.serve(seat, metrics, out));
+    if (recovery.rehearses(data)) {
+      out.println(
+          Rehearsal.NOTICE); // Tenants and monitors must not take the node for the real one.
+    } else {
+      endpoints.own(remote.serve(seat, metrics, runtime.engine(images), out));
+      endpoints.own(monitor.serve(seat, metrics, out));
+    }
     metrics.follow();
     if (process != null && engine != null) {
       endpoints.own(process.serve(engine, signal));

@@ -4,6 +4,7 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
+import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.raft.RecoveryPlan;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -47,6 +48,19 @@ final class RecoveryOptions {
           "Restores a swarm from this backup file, with this node as its first manager. Requires"
               + " --key.")
   private @Nullable Path restore;
+
+  @Option(
+      names = "--rehearse",
+      description =
+          "Makes --restore safe beside the running swarm, so that you can inspect the backup. The node then contacts no other node, starts no task, and serves only the socket of --engine.")
+  private boolean rehearse;
+
+  @Option(
+      names = "--follow-group",
+      paramLabel = "ID",
+      description =
+          "Makes this worker change to the restored or recovered swarm with this Raft group, even if its own swarm has a leader.")
+  private @Nullable String group;
 
   @Option(
       names = "--key",
@@ -96,6 +110,12 @@ final class RecoveryOptions {
             "--key",
             "…",
             "--restore FILE together with --key; add --restore, or remove --key")
+        .that(
+            restore != null || !rehearse,
+            Fault.Code.MISSING,
+            "--restore",
+            "",
+            "the backup that --rehearse inspects; an existing rehearsal needs neither option")
         .orThrow();
     if (restore != null && dryRun) {
       out.println(
@@ -103,8 +123,8 @@ final class RecoveryOptions {
       return null;
     }
     if (restore != null) {
-      return builder.restore(
-          restore, SecretArgument.read(key, SecretArgument.BACKUP_KEY, System.getenv()));
+      String secret = SecretArgument.read(key, SecretArgument.BACKUP_KEY, System.getenv());
+      return rehearse ? builder.rehearse(restore, secret) : builder.restore(restore, secret);
     }
     if (force || dryRun) {
       RecoveryPlan plan = builder.planRecovery();
@@ -114,7 +134,15 @@ final class RecoveryOptions {
     return builder.start();
   }
 
+  /** Checks whether a node with these options and this data directory is a rehearsal. */
+  boolean rehearses(Path data) {
+    return restore != null ? rehearse : NodeDirectory.isRehearsal(data);
+  }
+
   void applyTo(SwarmNodeBuilder builder) {
+    if (group != null) {
+      builder.followGroup(group);
+    }
     if (unlockKey != null) {
       builder.unlockKey(SecretArgument.read(unlockKey, SecretArgument.UNLOCK_KEY, System.getenv()));
     }

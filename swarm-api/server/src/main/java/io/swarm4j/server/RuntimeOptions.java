@@ -140,6 +140,12 @@ final class RuntimeOptions {
     }
   }
 
+  /** Overrides the options, so that nothing in this process calls the container engine. */
+  void withoutEngine() {
+    runtime = RuntimeKind.IN_JVM;
+    dataPlane = DataPlaneKind.USER_SPACE;
+  }
+
   /** Returns the settings that {@link RestartCheck} compares. */
   Map<String, String> settings(JvmImages images) {
     return Map.of(

@@ -41,8 +41,14 @@ public record DoctorApi(Host host) implements Doctor {
   }
 
   private CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
+    CompletionStage<List<Diagnosis>> peers = host.nodes().tryPeers();
     CompletionStage<List<Diagnosis>> all =
-        host.network().diagnose(repair).thenCombine(host.nodes().tryPeers(), DoctorApi::concat);
+        host.network()
+            .diagnose(repair)
+            .thenCombine(
+                peers,
+                (planes, others) ->
+                    concat(planes, others.stream().filter(each -> !each.isHealthy()).toList()));
     for (Map.Entry<NodeId, Runtime> local : new TreeMap<>(host.nodes().runtimes()).entrySet()) {
       all =
           all.thenCombine(
@@ -52,16 +58,22 @@ public record DoctorApi(Host host) implements Doctor {
                       ? others
                       : concat(others, List.of(diagnosis(local.getKey(), findings))));
     }
-    return all.thenApply(this::withNoticesOfSwarm);
+    return all.thenCombine(peers, this::withNoticesOfSwarm);
   }
 
   /**
-   * Adds the notices that follow from the swarm's state to the first diagnosis, because programs
-   * may rely on the number of diagnoses.
+   * Adds the notices that follow from the swarm's state, and those about healthy peers, to the
+   * first diagnosis, because programs may rely on the number of diagnoses.
    */
-  private List<Diagnosis> withNoticesOfSwarm(List<Diagnosis> diagnoses) {
+  private List<Diagnosis> withNoticesOfSwarm(List<Diagnosis> diagnoses, List<Diagnosis> peers) {
     View view = host.known();
-    List<Notice> notices = VolumeNotices.all(view);
+    List<Notice> notices =
+        concat(
+            VolumeNotices.all(view),
+            peers.stream()
+                .filter(Diagnosis::isHealthy)
+                .flatMap(each -> each.notices().stream())
+                .toList());
     if (notices.isEmpty()) {
       return diagnoses;
     }

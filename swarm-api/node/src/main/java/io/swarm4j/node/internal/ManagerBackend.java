@@ -107,9 +107,12 @@ record ManagerBackend(
   public CompletionStage<List<Diagnosis>> tryPeers() {
     return peers
         .run()
-        .thenCombine(
-            part.comparison().compare(),
-            (paths, states) -> Stream.concat(paths.stream(), states.stream()).toList());
+        .thenCombine(part.comparison().compare(), ManagerBackend::concat)
+        .thenCombine(part.diagnoseGroup(), ManagerBackend::concat);
+  }
+
+  private static List<Diagnosis> concat(List<Diagnosis> first, List<Diagnosis> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.Diagnosis;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.NameResolver;
@@ -123,6 +124,7 @@ public final class ManagerPart implements AutoCloseable {
   private final ProgressWatch progress;
   private final RivalGroups rivals;
   private final StateComparison comparison;
+  private final PositionCheck positions;
   private final LeaderCalls calls;
   private final EarlyCalls early;
   private final AutoCloseable peerAuthorization;
@@ -191,15 +193,18 @@ public final class ManagerPart implements AutoCloseable {
       }
       assembly =
           resources.own(
-              Components.manager(
-                  thread,
-                  settings.time(),
-                  loop,
-                  group.log(),
-                  network,
-                  settings.placement(),
-                  first,
-                  () -> node.isClosed() && group.isOnlyMember()));
+              Rehearsal.isOf(settings)
+                  ? Rehearsal.manager(
+                      settings, loop, group.log(), network, new ManagerRoster(this::observe))
+                  : Components.manager(
+                      thread,
+                      settings.time(),
+                      loop,
+                      group.log(),
+                      network,
+                      settings.placement(),
+                      first,
+                      () -> node.isClosed() && group.isOnlyMember()));
       manager = assembly.manager();
 
       rivals = new RivalGroups(group.groupId(), manager.loop());
@@ -223,13 +228,16 @@ public final class ManagerPart implements AutoCloseable {
                   settings.time()),
               group::invitation);
       networkState = new NetworkStatePublisher(manager.loop(), this::view);
-      sessions = new SessionCalls(manager, networkState, self, incarnation, this::sendInitialState);
+      sessions =
+          new SessionCalls(
+              manager, networkState, self, group.groupId(), incarnation, this::sendInitialState);
       autolock =
           new AutolockReconciler(
               manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
       Loop checks = resources.own(group.loops().newLoop("swarm-" + name + "-health"));
       health.start(checks);
       progress = new ProgressWatch(this, node, checks);
+      positions = new PositionCheck(this, name, client, checks);
       comparison =
           resources.own(
               new StateComparison(
@@ -334,6 +342,7 @@ public final class ManagerPart implements AutoCloseable {
   void open() {
     manager.open();
     comparison.start();
+    positions.start();
     manager.loop().execute(this::learnPeers);
   }
 
@@ -425,6 +434,21 @@ public final class ManagerPart implements AutoCloseable {
     return comparison;
   }
 
+  /**
+   * Returns the doctor's findings about the log positions of managers, and about foreign workers.
+   */
+  CompletionStage<List<Diagnosis>> diagnoseGroup() {
+    View view = view();
+    Diagnosis workers =
+        new Diagnosis(
+            settings.hostname(),
+            view.revision(),
+            view.revision(),
+            rivals.workersOfOthers(view),
+            "");
+    return positions.diagnose().thenApply(states -> List.of(states, workers));
+  }
+
   public RivalGroups rivals() {
     return rivals;
   }
@@ -493,6 +517,11 @@ public final class ManagerPart implements AutoCloseable {
    * before the call.
    */
   public CompletionStage<Void> caughtUp() {
+    if (group.health().progress().isBehind()) {
+      return CompletableFuture.failedFuture(
+          new UnavailableException(
+              "this manager answers no reads, because its state lacks confirmed writes; use another manager, and see docs/recovery.md#the-states-of-managers-differ"));
+    }
     return manager.isLeading() && isOnlyManager()
         ? CompletableFuture.completedFuture(null)
         : reads.caughtUp();
@@ -792,12 +821,26 @@ public final class ManagerPart implements AutoCloseable {
     }
 
     @Override
+    public String group() {
+      return group.groupId();
+    }
+
+    @Override
+    public void calledFromOtherGroup(NodeIdentity worker) {
+      rivals.calledByWorker(worker.node());
+      manager.dispatcher().calledFromOtherGroup(worker.node());
+    }
+
+    @Override
     public @Nullable Metadata redirect() {
       return manager.isLeading() ? null : GrpcErrors.redirectTo(leader());
     }
 
     @Override
     public @Nullable Status broken() {
+      if (Rehearsal.isOf(settings)) {
+        return Status.RESOURCE_EXHAUSTED.withDescription(Rehearsal.NOTICE);
+      }
       return manager
           .store()
           .failure()

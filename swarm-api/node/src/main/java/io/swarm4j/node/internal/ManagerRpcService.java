@@ -35,6 +35,8 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.DrainRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Drained;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromStream;
 import io.swarm4j.node.internal.rpc.NodeProtocol.JoinRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Leadership;
+import io.swarm4j.node.internal.rpc.NodeProtocol.LeadershipRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Located;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
@@ -47,6 +49,7 @@ import io.swarm4j.node.internal.rpc.NodeServer;
 import io.swarm4j.node.internal.rpc.StreamCalls;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LogPosition;
 import io.swarm4j.store.internal.StateDigest;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.write.internal.LeaderLink;
@@ -287,6 +290,16 @@ public record ManagerRpcService(
   @Override
   public CompletionStage<StateDigest> digest(DigestRequest request) {
     return comparison.digest();
+  }
+
+  @Override
+  public CompletionStage<LogPosition> position(LogPosition ofCaller) {
+    return CompletableFuture.completedFuture(group.health().progress().exchange(ofCaller));
+  }
+
+  @Override
+  public CompletionStage<Leadership> leadership(LeadershipRequest request) {
+    return CompletableFuture.completedFuture(new Leadership(group.groupId(), leader.get()));
   }
 
   @Override

@@ -66,10 +66,13 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.DrainRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Drained;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Leadership;
+import io.swarm4j.node.internal.rpc.NodeProtocol.LeadershipRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Question;
 import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
 import io.swarm4j.node.internal.rpc.RemoteManagers;
+import io.swarm4j.node.internal.rpc.WorkerGroup;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
@@ -150,6 +153,7 @@ public final class MemberNode implements AutoCloseable {
   private final String incarnation;
   private final Incarnations incarnations;
   private final RemoteManagers remote;
+  private final WorkerGroup workerGroup;
   private final ManagerSupervisor supervisor;
   private final Renewal renewal;
   private final Runtime runtime;
@@ -243,6 +247,13 @@ public final class MemberNode implements AutoCloseable {
               new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
       known.locateLocalFollower(this::localFollower);
       remote = new RemoteManagers(client, known, chance, this::handle);
+      String stored = identity().role() == NodeRole.WORKER ? StoredGroup.read(directory) : null;
+      workerGroup = new WorkerGroup(stored, known, agentLoop, new GroupAccess());
+      remote.reportTo(workerGroup);
+      client.requireAsWorker(workerGroup::requiredFor);
+      if (Rehearsal.isOf(settings)) {
+        client.close(); // All calls to other nodes need this client.
+      }
       runtime = untilAssembled.own(newRuntime());
       runtime.locate(settings.directory());
       withLedger =
@@ -285,7 +296,8 @@ public final class MemberNode implements AutoCloseable {
               tasks.state(),
               agent.ownStreams(),
               Map.of(identity().node(), withLedger),
-              peerCheck());
+              peerCheck(),
+              workerGroup);
       worker =
           resources.own(
               new WorkerPart(
@@ -701,6 +713,11 @@ public final class MemberNode implements AutoCloseable {
     return agent.hasSession();
   }
 
+  /** Returns a message if this worker has recently met a manager of another Raft group. */
+  Optional<String> groupConflict() {
+    return workerGroup.conflict().map(Object::toString);
+  }
+
   /** Returns the reason why the leader has refused a session, or an empty string. */
   String refusal() {
     return remote.refusal();
@@ -1037,6 +1054,24 @@ public final class MemberNode implements AutoCloseable {
     }
   }
 
+  private final class GroupAccess implements WorkerGroup.Node {
+    @Override
+    public CompletionStage<Leadership> ask(HostPort manager) {
+      return client.call(
+          manager, NodeProtocol.LEADERSHIP, new LeadershipRequest(), WorkerGroup.TIMEOUT);
+    }
+
+    @Override
+    public boolean hasSession() {
+      return agent.hasSession();
+    }
+
+    @Override
+    public void store(@Nullable String group) {
+      roles.execute(() -> StoredGroup.write(directory, group));
+    }
+  }
+
   private final class TaskEvents implements OwnTasks.Events {
     @Override
     public void reachedLeader() {
@@ -1092,14 +1127,14 @@ public final class MemberNode implements AutoCloseable {
         return new RunningManager(
             part, new Host(engineOptions(), watchLoop, backend, backend, part.network()));
       } catch (Throwable failed) {
-        Closeables.undoAfter(failed, part::close, () -> client.require(method -> null));
+        Closeables.undoAfter(failed, part::close, () -> client.require(null));
         throw failed;
       }
     }
 
     @Override
     public void followLeader() {
-      client.require(method -> null);
+      client.require(null);
       watchLoop.execute(networkState::takeOver);
     }
   }

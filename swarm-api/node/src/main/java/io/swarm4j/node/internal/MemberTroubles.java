@@ -69,6 +69,12 @@ public final class MemberTroubles {
             .isPresent();
   }
 
+  /** Checks whether the manager's state is known to lack entries of its log. */
+  public boolean isBehindItsLog() {
+    ManagerPart part = node.manager();
+    return part != null && part.group().health().progress().isBehind();
+  }
+
   /** Returns the reason why the node needs a restart. */
   public Optional<String> failure() {
     ManagerPart part = node.manager();
@@ -120,7 +126,10 @@ public final class MemberTroubles {
       add(
           found,
           Cause.NO_SESSION,
-          List.of("this node has no session with the leader", node.refusal()));
+          List.of(
+              "this node has no session with the leader",
+              node.refusal(),
+              node.groupConflict().orElse("")));
     }
     if (found.isEmpty() && part != null) {
       part.progress().stall().ifPresent(found::add);

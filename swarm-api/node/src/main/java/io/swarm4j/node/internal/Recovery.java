@@ -129,6 +129,7 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
                     + " start the node without a restore to continue with its state");
           }
           check.accept(cluster.id());
+          directory.saveRehearsal(Rehearsal.isOf(settings));
           directory.beginRecovery("");
           RaftRecovery.restore(state, directory.log(), identity.node().toString(), settings.time());
           directory.save(

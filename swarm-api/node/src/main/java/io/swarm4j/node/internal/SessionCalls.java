@@ -64,6 +64,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
   private final Manager manager;
   private final NetworkStatePublisher networkState;
   private final NodeId self;
+  private final String group;
   private final String ownIncarnation;
   private final Map<NodeId, Call> open = new ConcurrentHashMap<>();
   private final Consumer<Call> opened;
@@ -74,6 +75,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
    * Creates the session handler of {@code manager}.
    *
    * @param self the id of the node that runs the manager
+   * @param group the manager's Raft group
    * @param incarnation distinguishes this process from other processes with the same node identity
    * @param opened is called for each new session stream, to send it the manager addresses and the
    *     trusted roots
@@ -82,11 +84,13 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       Manager manager,
       NetworkStatePublisher networkState,
       NodeId self,
+      String group,
       String incarnation,
       Consumer<Call> opened) {
     this.manager = manager;
     this.networkState = networkState;
     this.self = self;
+    this.group = group;
     this.ownIncarnation = incarnation;
     this.opened = opened;
     this.copies = new NodeCopies(manager.loop());
@@ -221,7 +225,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
         String incarnation,
         @Nullable StateChecksums known) {
       this.call = call;
-      this.outbox = new Outbox<>(call);
+      Metadata headers = new Metadata();
+      headers.put(NodeProtocol.GROUP, group);
+      this.outbox = new Outbox<>(call, headers);
       this.node = node;
       this.incarnation = incarnation;
       this.versions = AuthInterceptor.VERSIONS.get();

@@ -9,6 +9,7 @@ import io.swarm4j.internal.StateAccess;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.rpc.WorkerGroup;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.FollowedState;
 import io.swarm4j.store.Transaction;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Connects the public {@code Swarm} API to a node that acts without a manager. Reads see only the
@@ -29,7 +31,11 @@ import java.util.function.Function;
  * @param streams opens log, exec and attach streams to the node's own tasks
  */
 record WorkerBackend(
-    FollowedState tasks, NodeStreams streams, Map<NodeId, Runtime> runtimes, PeerCheck peers)
+    FollowedState tasks,
+    NodeStreams streams,
+    Map<NodeId, Runtime> runtimes,
+    PeerCheck peers,
+    WorkerGroup group)
     implements StateAccess, NodeAccess {
 
   /** Returns the exception, with Docker's wording, for a request that only a manager can serve. */
@@ -52,7 +58,14 @@ record WorkerBackend(
 
   @Override
   public CompletionStage<List<Diagnosis>> tryPeers() {
-    return peers.run();
+    View view = known();
+    Stream<Diagnosis> conflict =
+        group.conflict().stream()
+            .map(
+                found ->
+                    new Diagnosis(
+                        "this worker", view.revision(), view.revision(), List.of(found), ""));
+    return peers.run().thenApply(paths -> Stream.concat(paths.stream(), conflict).toList());
   }
 
   @Override

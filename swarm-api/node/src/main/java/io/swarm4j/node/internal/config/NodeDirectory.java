@@ -63,6 +63,8 @@ public final class NodeDirectory implements AutoCloseable {
   private static final String ROOTS = "roots.pem";
   private static final String DRAINED = "drained";
   private static final String NETWORK = "network-state";
+  private static final String GROUP = "raft-group";
+  private static final String REHEARSAL = "rehearsal";
   private static final String LOG = "raft";
   private static final String RECOVERING = "recovery-in-progress";
 
@@ -539,6 +541,40 @@ public final class NodeDirectory implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns the Raft group whose leader has last accepted this node.
+   *
+   * @throws IOException if no group is stored, or its file is unreadable
+   */
+  public String group() throws IOException {
+    return read(path.resolve(GROUP));
+  }
+
+  /** Stores the node's Raft group, or removes it if it is null. */
+  public void saveGroup(@Nullable String group) {
+    if (group == null) {
+      delete(GROUP);
+    } else {
+      replace(GROUP, group);
+    }
+  }
+
+  /**
+   * Checks whether a directory holds the rehearsal of a restore. The content of the mark is
+   * ignored.
+   */
+  public static boolean isRehearsal(Path directory) {
+    return Files.exists(directory.resolve(REHEARSAL));
+  }
+
+  public void saveRehearsal(boolean rehearsal) {
+    if (rehearsal) {
+      replace(REHEARSAL, "");
+    } else {
+      delete(REHEARSAL);
+    }
+  }
+
   private void delete(String name) {
     try {
       if (Files.deleteIfExists(path.resolve(name))) {
@@ -603,6 +639,7 @@ public final class NodeDirectory implements AutoCloseable {
       Files.deleteIfExists(path.resolve(CERTIFICATE));
       Files.deleteIfExists(path.resolve(ROOTS));
       Files.deleteIfExists(path.resolve(DRAINED));
+      Files.deleteIfExists(path.resolve(GROUP));
       LocalFiles.deleteTree(log());
       endRecovery();
     } catch (IOException failed) {

@@ -1,15 +1,19 @@
 package io.swarm4j.node.internal.membership;
 
 import io.swarm4j.formation.internal.Standing;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.node.internal.config.HostPort;
 import io.swarm4j.node.internal.rpc.Denial;
 import io.swarm4j.node.internal.rpc.ManagerClient;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
+import io.swarm4j.store.State;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,6 +41,7 @@ public final class RivalGroups {
   private final String group;
   private final Loop clock;
   private final Map<String, MonotonicTime> reportedUntil = new TreeMap<>();
+  private final Map<NodeId, MonotonicTime> workersUntil = new TreeMap<>();
   private volatile MonotonicTime ledUntil;
 
   public RivalGroups(String group, Loop clock) {
@@ -82,6 +87,39 @@ public final class RivalGroups {
     if (reportedUntil.put(rival, MonotonicTime.now(clock).plus(MEMORY)) == null) {
       LOG.warn("{}", Standing.describeRival(rival));
     }
+  }
+
+  /** Records a call from a worker that has named another group. */
+  public synchronized void calledByWorker(NodeId worker) {
+    workersUntil.values().removeIf(MonotonicTime.now(clock)::isAfter);
+    if (workersUntil.put(worker, MonotonicTime.now(clock).plus(MEMORY)) == null) {
+      LOG.info("{}", describe(worker.toString()));
+    }
+  }
+
+  /** Returns a finding for each worker that has recently named another group, and is not ready. */
+  public synchronized List<Difference> workersOfOthers(State state) {
+    workersUntil.values().removeIf(MonotonicTime.now(clock)::isAfter);
+    List<Difference> found = new ArrayList<>();
+    for (NodeId id : workersUntil.keySet()) {
+      Node worker = state.node(id);
+      if (worker == null || worker.status().state() != Node.NodeState.READY) {
+        found.add(describe(worker == null ? id.toString() : worker.hostname()));
+      }
+    }
+    return found;
+  }
+
+  private Difference describe(String worker) {
+    return new Difference(
+        "worker " + worker,
+        "",
+        "it belongs to another Raft group of this swarm, and follows this group, "
+            + group
+            + ", only when its own has shown no leader for "
+            + MEMORY.toSeconds()
+            + " s",
+        "if that lasts, stop one of the two swarms; see docs/recovery.md#a-restored-and-the-original-swarm-meet");
   }
 
   /** Returns a message if this manager has recently had contact with a rival group. */

@@ -66,6 +66,7 @@ public final class AuthInterceptor implements ServerInterceptor {
           NodeProtocol.STREAMS.getFullMethodName(),
           NodeProtocol.AUDIT.getFullMethodName(),
           NodeProtocol.DIGEST.getFullMethodName(),
+          NodeProtocol.POSITION.getFullMethodName(),
           NodeProtocol.MANAGE.getFullMethodName());
 
   /**
@@ -126,6 +127,14 @@ public final class AuthInterceptor implements ServerInterceptor {
       return null;
     }
 
+    /** Returns this manager's Raft group, or null if it accepts the workers of all groups. */
+    default @Nullable String group() {
+      return null;
+    }
+
+    /** Records a call from a worker that has named another Raft group. */
+    default void calledFromOtherGroup(NodeIdentity worker) {}
+
     /**
      * Returns the trailers that redirect a session to the leader, or null if this manager accepts
      * sessions itself.
@@ -155,12 +164,17 @@ public final class AuthInterceptor implements ServerInterceptor {
     if (UNAUTHENTICATED.contains(method)) {
       return next.startCall(call, headers);
     }
+    String ownGroup = membership.group();
+    String workerGroup = headers.get(NodeProtocol.WORKER_GROUP);
+    boolean ofOtherGroup = ownGroup != null && workerGroup != null && !workerGroup.equals(ownGroup);
     // Redirects a node that opens a session to the leader, without verifying the node's
     // certificate. Verification costs more than the TLS handshake, and thousands of nodes call at
     // once after an election. Revealing the leader's address is safe, because a join request also
     // gets it without a certificate.
     Metadata redirect =
-        method.equals(NodeProtocol.SESSION.getFullMethodName()) ? membership.redirect() : null;
+        !ofOtherGroup && method.equals(NodeProtocol.SESSION.getFullMethodName())
+            ? membership.redirect()
+            : null;
     if (redirect != null) {
       call.close(
           Status.UNAVAILABLE.withDescription("this manager does not lead the swarm"), redirect);
@@ -171,6 +185,19 @@ public final class AuthInterceptor implements ServerInterceptor {
       caller = identify(call);
     } catch (PermissionDeniedException unknown) {
       return refuse(call, Status.UNAUTHENTICATED.withDescription(unknown.getMessage()));
+    }
+    if (ofOtherGroup) {
+      membership.calledFromOtherGroup(caller);
+    }
+    if (method.equals(NodeProtocol.LEADERSHIP.getFullMethodName())) {
+      return next.startCall(call, headers); // Even a worker that this state lacks gets an answer.
+    }
+    if (ofOtherGroup) {
+      Status refusal = Denial.RIVAL_GROUP.status("");
+      Metadata trailers = Denial.trailersOf(refusal);
+      trailers.put(NodeProtocol.GROUP, ownGroup);
+      call.close(refusal, trailers);
+      return new ServerCall.Listener<>() {};
     }
     String group = headers.get(NodeProtocol.GROUP);
     Status rival =

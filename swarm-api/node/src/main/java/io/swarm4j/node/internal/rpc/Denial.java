@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public enum Denial {
   /** The leader does not know the calling node. */
   REMOVED("removed", Status.PERMISSION_DENIED, " was removed from swarm"),
-  /** The caller is a manager of another Raft group of the same swarm. */
+  /** The caller belongs to another Raft group of the same swarm. */
   RIVAL_GROUP(
       "rival-group",
       Status.UNAVAILABLE,

@@ -32,6 +32,7 @@ public final class KnownManagers {
   private final Set<String> referred = new LinkedHashSet<>();
   private final Consumer<List<String>> changed;
   private List<String> seeds = List.of();
+  private List<String> former = List.of();
   private @Nullable String leader;
 
   /** The result of the last {@link #pick}, if that was the presumed leader. */
@@ -105,6 +106,13 @@ public final class KnownManagers {
   }
 
   /**
+   * Keeps the current addresses as fallbacks, because the node is changing to another Raft group.
+   */
+  synchronized void keepAsFallbacks() {
+    former = List.copyOf(addresses);
+  }
+
+  /**
    * Adds a fallback address for connecting to a manager. The manager itself has reported this
    * address. The address is discarded as soon as a leader accepts this node's connection.
    */
@@ -142,7 +150,7 @@ public final class KnownManagers {
   }
 
   private Stream<String> others() {
-    return Stream.of(suggested.values(), referred, seeds).flatMap(Collection::stream);
+    return Stream.of(suggested.values(), referred, seeds, former).flatMap(Collection::stream);
   }
 
   /** Records the address of the presumed leader. Null means that the leader is unknown. */

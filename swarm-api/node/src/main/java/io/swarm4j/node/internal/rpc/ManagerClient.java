@@ -54,7 +54,8 @@ public final class ManagerClient implements AutoCloseable {
   private final ClientInterceptor versions;
   private final Set<ManagedChannel> channels = new LinkedHashSet<>();
   private final Map<Target, CachedChannel> kept = new HashMap<>();
-  private volatile RequiredGroup requiredGroup = method -> null;
+  private volatile @Nullable RequiredGroup ofManager;
+  private volatile RequiredGroup ofWorker = method -> null;
   private boolean closed;
 
   /** Selects the Raft group whose managers may answer a call. */
@@ -97,21 +98,31 @@ public final class ManagerClient implements AutoCloseable {
     this.versions = MetadataUtils.newAttachHeadersInterceptor(headers);
   }
 
-  /** Makes all further calls name the Raft group that must answer them. */
-  public void require(RequiredGroup group) {
-    requiredGroup = group;
+  /**
+   * Makes all further calls name the Raft group of this node's manager.
+   *
+   * @param group null if the node is no longer a manager
+   */
+  public void require(@Nullable RequiredGroup group) {
+    ofManager = group;
+  }
+
+  /** Sets the Raft group that calls name while this node has no manager. */
+  public void requireAsWorker(RequiredGroup group) {
+    ofWorker = group;
   }
 
   private final class GroupHeader implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(
         MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-      String group = requiredGroup.of(method);
+      RequiredGroup managing = ofManager;
+      String group = (managing != null ? managing : ofWorker).of(method);
       if (group == null) {
         return next.newCall(method, options);
       }
       Metadata headers = new Metadata();
-      headers.put(NodeProtocol.GROUP, group);
+      headers.put(managing != null ? NodeProtocol.GROUP : NodeProtocol.WORKER_GROUP, group);
       return MetadataUtils.newAttachHeadersInterceptor(headers)
           .interceptCall(method, options, next);
     }

@@ -23,6 +23,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.internal.LogPosition;
 import io.swarm4j.store.internal.StateDigest;
 import io.swarm4j.write.internal.BusyJob;
 import io.swarm4j.write.internal.Premise;
@@ -81,9 +82,15 @@ public final class NodeProtocol {
 
   /**
    * The Raft group of a calling manager. A manager before feature level 7 neither sends nor checks
-   * it.
+   * it. Since version 0.11.0, a manager also sends it when it accepts a session, or refuses a
+   * worker of another group.
    */
-  static final Metadata.Key<String> GROUP = text("swarm4j-group");
+  public static final Metadata.Key<String> GROUP = text("swarm4j-group");
+
+  /**
+   * The Raft group of a calling worker. A node before version 0.11.0 neither sends nor checks it.
+   */
+  static final Metadata.Key<String> WORKER_GROUP = text("swarm4j-worker-group");
 
   /**
    * The header in which a reconnecting node sends the {@link StateChecksums} of its copy of the
@@ -151,6 +158,21 @@ public final class NodeProtocol {
    */
   public static final MethodDescriptor<DigestRequest, StateDigest> DIGEST =
       method("Digest", MethodType.UNARY, DigestRequest.class, StateDigest.class);
+
+  /**
+   * Exchanges the log positions of the calling and the called manager. Only managers may call this
+   * method. A manager before version 0.11.0 refuses it, so it needs no feature level.
+   */
+  public static final MethodDescriptor<LogPosition, LogPosition> POSITION =
+      method("Position", MethodType.UNARY, LogPosition.class, LogPosition.class);
+
+  /**
+   * Returns the Raft group of the called manager, and its leader. A manager also answers a worker
+   * of another group. A manager before version 0.11.0 refuses the call, so it needs no feature
+   * level.
+   */
+  public static final MethodDescriptor<LeadershipRequest, Leadership> LEADERSHIP =
+      method("Leadership", MethodType.UNARY, LeadershipRequest.class, Leadership.class);
 
   /** Resolves a service or task name on the networks of the caller's tasks. */
   public static final MethodDescriptor<Question, Answer> RESOLVE =
@@ -461,6 +483,16 @@ public final class NodeProtocol {
 
   /** Asks a manager for the digest of its state. */
   public record DigestRequest() {}
+
+  /** Asks a manager who leads its Raft group. */
+  public record LeadershipRequest() {}
+
+  /**
+   * A manager's Raft group and its leader.
+   *
+   * @param leader the leader's address, or null if the manager knows of no leader
+   */
+  public record Leadership(String group, @Nullable String leader) {}
 
   /**
    * A request to resolve a name on behalf of a task.

@@ -10,6 +10,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromStream;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ToStream;
+import io.swarm4j.store.internal.LogPosition;
 import io.swarm4j.store.internal.StateDigest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -86,6 +87,10 @@ public final class NodeServer implements AutoCloseable {
 
     CompletionStage<StateDigest> digest(NodeProtocol.DigestRequest request);
 
+    CompletionStage<LogPosition> position(LogPosition ofCaller);
+
+    CompletionStage<NodeProtocol.Leadership> leadership(NodeProtocol.LeadershipRequest request);
+
     CompletionStage<NodeProtocol.Answer> resolve(NodeProtocol.Question question);
 
     ServerCallHandler<ToManager, FromManager> sessions();
@@ -129,6 +134,8 @@ public final class NodeServer implements AutoCloseable {
             .addMethod(NodeProtocol.DETACH, unary(calls::detach, calls))
             .addMethod(NodeProtocol.AUDIT, unary(calls::audit, calls))
             .addMethod(NodeProtocol.DIGEST, unary(calls::digest, calls))
+            .addMethod(NodeProtocol.POSITION, unary(calls::position, calls))
+            .addMethod(NodeProtocol.LEADERSHIP, unary(calls::leadership, calls))
             .addMethod(NodeProtocol.RESOLVE, unary(calls::resolve, calls))
             .addMethod(NodeProtocol.SESSION, calls.sessions())
             .addMethod(NodeProtocol.STREAMS, calls.streams())

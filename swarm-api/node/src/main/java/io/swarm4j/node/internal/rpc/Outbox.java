@@ -21,20 +21,24 @@ public final class Outbox<A> {
 
   /** Creates a bounded queue for the call, and sends the response headers. */
   public Outbox(ServerCall<?, A> call) {
-    this(call, MAX_WAITING);
+    this(call, new Metadata());
   }
 
-  private Outbox(ServerCall<?, A> call, int most) {
+  /** Creates an outbox that sends further headers to the caller. */
+  public Outbox(ServerCall<?, A> call, Metadata headers) {
+    this(call, MAX_WAITING, headers);
+  }
+
+  private Outbox(ServerCall<?, A> call, int most, Metadata headers) {
     this.call = call;
     this.most = most;
-    Metadata headers = new Metadata();
     headers.put(NodeProtocol.VERSIONS, Versions.OWN.toString());
     call.sendHeaders(headers);
   }
 
   /** Creates a queue without a size limit, for a call whose backlog is bounded by other means. */
   static <A> Outbox<A> unlimited(ServerCall<?, A> call) {
-    return new Outbox<>(call, Integer.MAX_VALUE);
+    return new Outbox<>(call, Integer.MAX_VALUE, new Metadata());
   }
 
   public synchronized void send(A message) {

@@ -57,6 +57,7 @@ public final class RemoteManagers implements Managers {
 
   private volatile String refusal = "";
   private volatile boolean isCopy;
+  private volatile @Nullable WorkerGroup group;
 
   /**
    * Creates a transport that connects to the managers through {@code client}.
@@ -72,6 +73,11 @@ public final class RemoteManagers implements Managers {
     this.known = known;
     this.chance = chance;
     this.news = news;
+  }
+
+  /** Reports the Raft group of each manager that answers to the given guard. */
+  public void reportTo(WorkerGroup guard) {
+    group = guard;
   }
 
   /** Returns why a manager has refused this node since its last session, or an empty string. */
@@ -210,6 +216,10 @@ public final class RemoteManagers implements Managers {
       versions =
           Objects.requireNonNullElse(
               Versions.parse(headers.get(NodeProtocol.VERSIONS)), Versions.FIRST);
+      WorkerGroup guard = group;
+      if (guard != null && !ended.get()) {
+        guard.acceptedBy(headers.get(NodeProtocol.GROUP));
+      }
     }
 
     private void drain() {
@@ -230,6 +240,10 @@ public final class RemoteManagers implements Managers {
     public void onMessage(FromManager message) {
       unanswered = false;
       search.stop();
+      WorkerGroup guard = group;
+      if (guard != null) {
+        guard.leaderSeen();
+      }
       if (message instanceof FromManager.Says says) {
         if (says.message() instanceof ToNode.Registered) {
           known.reached(address.toString());
@@ -251,8 +265,13 @@ public final class RemoteManagers implements Managers {
         known.leads(leader);
       }
       if (ended.compareAndSet(false, true)) {
-        if (Denial.of(status, trailers) == Denial.REMOVED) {
+        Denial denial = Denial.of(status, trailers);
+        WorkerGroup guard = group;
+        String other = trailers.get(NodeProtocol.GROUP);
+        if (denial == Denial.REMOVED) {
           receiver.accept(ToNode.Refused.NO_MEMBER);
+        } else if (denial == Denial.RIVAL_GROUP && guard != null && other != null) {
+          guard.refusedBy(address, other);
         } else if (trailers.containsKey(NodeProtocol.REFUSAL)) {
           refused(String.valueOf(status.getDescription()), trailers);
         } else {

@@ -1,0 +1,183 @@
+package io.swarm4j.node.internal.rpc;
+
+import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.node.internal.config.HostPort;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Leadership;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.MonotonicTime;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a worker with its Raft group. A restored or recovered swarm has the certificates of the
+ * original, but another group.
+ *
+ * <p>The worker names its group in each call, and a manager of another group refuses the call.
+ * After such a refusal, the worker repeatedly asks all managers that it knows who leads their
+ * group. It accepts the other group's leader once its own group has shown no leader for 30 s. A
+ * leader of version 0.10.0 names no group, so the worker then forgets its group.
+ *
+ * <p>This class is thread-safe.
+ */
+public final class WorkerGroup {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerGroup.class);
+
+  /**
+   * How long the worker waits for a leader of its own group, and how long it reports a conflict.
+   */
+  static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  /** The time that a manager has to answer a question. */
+  public static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** The parts of the node that this class uses. */
+  public interface Node {
+    /** Asks a manager who leads its group. The stage must complete within {@link #TIMEOUT}. */
+    CompletionStage<Leadership> ask(HostPort manager);
+
+    boolean hasSession();
+
+    /** Stores the worker's group, or removes it if it is null. The method must not block. */
+    void store(@Nullable String group);
+  }
+
+  /** The latest contact with a manager of another group. */
+  private record Conflict(HostPort manager, String group, MonotonicTime at) {}
+
+  private final KnownManagers known;
+  private final Loop loop;
+  private final Node node;
+  private volatile MonotonicTime ledAt;
+  private @Nullable String own;
+  private @Nullable Conflict conflict;
+  private boolean acceptsOthers;
+  private boolean asking;
+
+  /**
+   * Creates the guard of a worker that is starting.
+   *
+   * @param stored the worker's group, or null if it is unknown
+   */
+  public WorkerGroup(@Nullable String stored, KnownManagers known, Loop loop, Node node) {
+    this.own = stored;
+    this.known = known;
+    this.loop = loop;
+    this.node = node;
+    this.ledAt = MonotonicTime.now(loop);
+  }
+
+  /** Returns the group that must answer a call, or null if any group may answer. */
+  public synchronized @Nullable String requiredFor(MethodDescriptor<?, ?> method) {
+    return acceptsOthers && method == NodeProtocol.SESSION ? null : own;
+  }
+
+  /** Records a message from the leader that has accepted the worker. */
+  void leaderSeen() {
+    ledAt = MonotonicTime.now(loop);
+  }
+
+  /** Adopts the group of a leader that has accepted the worker's connection. */
+  synchronized void acceptedBy(@Nullable String group) {
+    acceptsOthers = false;
+    if (Objects.equals(group, own)) {
+      return;
+    }
+    if (own != null && group != null) {
+      LOG.warn(
+          "this node leaves the Raft group {}, which has no leader, and follows the restored or recovered swarm in the group {}",
+          own,
+          group);
+      known.keepAsFallbacks();
+    }
+    own = group;
+    conflict = null;
+    node.store(group);
+  }
+
+  /** Records that a manager of another group has refused the worker. */
+  synchronized void refusedBy(HostPort manager, String group) {
+    boolean isNew = conflict().isEmpty();
+    conflict = new Conflict(manager, group, MonotonicTime.now(loop));
+    if (isNew) {
+      conflict().ifPresent(found -> LOG.warn("{}", found));
+    }
+    if (!asking) {
+      asking = true;
+      loop.execute(this::askAll);
+    }
+  }
+
+  /** Returns a finding if the worker has recently met a manager of another group. */
+  public synchronized Optional<Difference> conflict() {
+    return Optional.ofNullable(conflict)
+        .filter(last -> last.at().plus(PATIENCE).isAfter(MonotonicTime.now(loop)))
+        .map(
+            last ->
+                new Difference(
+                    "manager at " + last.manager(),
+                    "",
+                    "it belongs to a second swarm with the same id, in the Raft group "
+                        + last.group()
+                        + ". This worker follows that swarm only if its own shows no leader for "
+                        + PATIENCE.toSeconds()
+                        + " s",
+                    "stop one of the two swarms; see docs/recovery.md#a-restored-and-the-original-swarm-meet"));
+  }
+
+  private synchronized void askAll() {
+    Conflict last = conflict;
+    if (last == null || conflict().isEmpty() || node.hasSession()) {
+      asking = false;
+      acceptsOthers = false;
+      return;
+    }
+    MonotonicTime began = MonotonicTime.now(loop);
+    Map<HostPort, CompletableFuture<Leadership>> answers = new LinkedHashMap<>();
+    Stream.concat(known.candidates().stream(), Stream.of(last.manager()))
+        .distinct()
+        .forEach(manager -> answers.put(manager, node.ask(manager).toCompletableFuture()));
+    var unused =
+        CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
+            .whenComplete((all, failure) -> loop.execute(() -> decide(answers, began)));
+  }
+
+  private synchronized void decide(
+      Map<HostPort, CompletableFuture<Leadership>> answers, MonotonicTime began) {
+    loop.schedule(PAUSE, this::askAll);
+    if (conflict == null) {
+      return; // The worker has changed groups in the meantime.
+    }
+    MonotonicTime now = MonotonicTime.now(loop);
+    String otherLeader = null;
+    for (Map.Entry<HostPort, CompletableFuture<Leadership>> each : answers.entrySet()) {
+      if (each.getValue().isCompletedExceptionally()) {
+        continue;
+      }
+      Leadership answer = each.getValue().join();
+      if (!answer.group().equals(own)) {
+        conflict = new Conflict(each.getKey(), answer.group(), now);
+        otherLeader = answer.leader() != null ? answer.leader() : otherLeader;
+      } else if (answer.leader() != null) {
+        ledAt = now;
+      }
+    }
+    // Missing answers prove nothing if this process was suspended while it waited for them.
+    boolean suspended = now.isAfter(began.plus(TIMEOUT.multipliedBy(2)));
+    acceptsOthers = otherLeader != null && !suspended && now.isAfter(ledAt.plus(PATIENCE));
+    if (acceptsOthers) {
+      known.leads(otherLeader);
+    }
+  }
+}
