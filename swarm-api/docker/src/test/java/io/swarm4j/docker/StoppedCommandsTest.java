@@ -85,6 +85,7 @@ class StoppedCommandsTest {
             "(sleep 777 &); sleep 777",
             "(busybox setsid sleep 777 &); sleep 777",
             "(env -i sleep 777 &); sleep 777",
+            "exec env -i /bin/sleep 777",
             "while true; do sleep 777 & sleep 0.05; done")
         .flatMap(line -> Stream.of(Arguments.of(line, true), Arguments.of(line, false)));
   }

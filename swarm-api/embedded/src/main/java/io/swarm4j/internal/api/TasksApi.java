@@ -125,7 +125,7 @@ public record TasksApi(Host host) implements Tasks {
       }
       throw new UnavailableException(
           "the command did not end within "
-              + Durations.rounded(timeout)
+              + Durations.exact(timeout)
               + stop(run)
                   .map(why -> ", and may still be running: " + why)
                   .orElse(", and has been stopped"),

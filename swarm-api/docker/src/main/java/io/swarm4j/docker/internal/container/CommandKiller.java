@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Kills a command in a container together with its children, for which the Engine API has no call.
  *
- * <p>The command's processes are those that have its marker in their environment, and those whose
- * parent or session leader is such a process. The task's own processes are none of these. A shell
- * in the container kills them, as the command's user. If that fails, this JVM kills them itself,
- * which needs root on the engine's machine. The methods block.
+ * <p>The command's processes are its first process, those that have its marker in their
+ * environment, and those whose parent or session leader is such a process. The task's own processes
+ * are none of these. A shell in the container kills them, as the command's user. If that fails,
+ * this JVM kills them itself, which needs root on the engine's machine. Only on that machine can
+ * this JVM identify a first process that has cleared its environment. The methods block.
  *
  * @param exec the engine's id of the command
  * @param marker a variable with its value, which only this command has
@@ -36,13 +37,19 @@ record CommandKiller(
   private static final long POLL_MILLIS = 20;
   private static final int POLLS = 250;
 
+  /** After a broken connection, the pool can hold further connections that are broken too. */
+  private static final int ATTEMPTS = 3;
+
+  private static final int NOT_PERMITTED = 1;
+  private static final int NONE_FOUND = 3;
+
   /**
    * Uses only the shell's built-in commands. It suspends all processes before it kills any, so that
    * none can fork or see the end of a pipe.
    */
   private static final String SCRIPT =
       """
-      marker=$1 found=' ' more=yes status=0
+      marker=$1 first=$2 found=' ' more=yes status=0
       while [ -n "$more" ]; do
         more=
         for folder in /proc/[0-9]*; do
@@ -50,6 +57,7 @@ record CommandKiller(
           case "$found" in *" $pid "*) continue ;; esac
           read -r line < "$folder/stat" || continue
           set -- ${line##*) }
+          [ "$pid" != "$first" ] || own=yes
           case "$found" in *" $2 "* | *" $4 "*) own=yes ;; esac
           while read -r line || [ -n "$line" ]; do
             case "$line" in *"$marker"*) own=yes ;; esac
@@ -60,39 +68,66 @@ record CommandKiller(
           found="$found$pid "
         done
       done 2> /dev/null
-      [ "$found" != ' ' ] || exit 1
+      [ "$found" != ' ' ] || exit 3
       kill -KILL $found 2> /dev/null
       exit $status
       """;
 
   /** Kills the command unless it has ended, and returns why it may still be running. */
   Optional<String> kill() throws InterruptedException {
-    try {
-      InspectExecResponse state = await(exec, each -> hasEnded(each) || pid(each) > 0);
-      if (hasEnded(state)) {
-        return Optional.empty();
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return tryToKill();
+      } catch (RuntimeException unreachable) {
+        if (attempt == ATTEMPTS) {
+          return Optional.of(EngineFailures.text(unreachable));
+        }
       }
-      String obstacle = killInContainer();
-      boolean killed = obstacle.isEmpty() || killFromHost(pid(state));
-      if (!killed) {
-        return hasEnded(inspect(exec)) ? Optional.empty() : Optional.of(obstacle);
-      }
-      return hasEnded(await(exec, CommandKiller::hasEnded))
-          ? Optional.empty()
-          : Optional.of("the command has not ended after its kill signal");
-    } catch (RuntimeException unreachable) {
-      return Optional.of(EngineFailures.text(unreachable));
     }
   }
 
+  private Optional<String> tryToKill() throws InterruptedException {
+    InspectExecResponse state = await(exec, each -> hasEnded(each) || pid(each) > 0);
+    if (hasEnded(state)) {
+      return Optional.empty();
+    }
+    String obstacle = killInContainer(pidInContainer(pid(state)));
+    boolean killed = obstacle.isEmpty() || killFromHost(pid(state));
+    if (!killed) {
+      return hasEnded(inspect(exec)) ? Optional.empty() : Optional.of(obstacle);
+    }
+    return hasEnded(await(exec, CommandKiller::hasEnded))
+        ? Optional.empty()
+        : Optional.of("the command has not ended after its kill signal");
+  }
+
+  /**
+   * A local socket may lead to another machine, so the process must be in the container's cgroup.
+   */
+  private boolean isOnThisMachine(long pid) {
+    return Transports.isLocal(engine.address()) && read(pid, "cgroup").contains(container);
+  }
+
+  /**
+   * Returns the id that a process has inside the container, or an empty string if it is unknown.
+   */
+  private String pidInContainer(long pid) {
+    return (isOnThisMachine(pid) ? read(pid, "status") : "")
+        .lines()
+        .filter(line -> line.startsWith("NSpid:"))
+        .map(line -> line.substring(line.lastIndexOf('\t') + 1))
+        .findFirst()
+        .orElse("");
+  }
+
   /** Runs the script, and returns why it has failed, or an empty string. */
-  private String killInContainer() throws InterruptedException {
+  private String killInContainer(String first) throws InterruptedException {
     ObjectNode request =
         JsonNodeFactory.instance
             .objectNode()
             .put("User", Objects.requireNonNullElse(user, ""))
             .put("WorkingDir", "/");
-    request.putArray("Cmd").add("sh").add("-c").add(SCRIPT).add("sh").add(marker);
+    request.putArray("Cmd").add("sh").add("-c").add(SCRIPT).add("sh").add(marker).add(first);
     EngineConnection.Answer created = engine.post("/containers/" + container + "/exec", request);
     if (created.status() >= 300) {
       return "the engine starts no shell to kill it: " + created.json().path("message").asText();
@@ -103,19 +138,18 @@ record CommandKiller(
             "/exec/" + shell + "/start", JsonNodeFactory.instance.objectNode().put("Detach", true));
     Long code =
         started.status() >= 300 ? null : await(shell, CommandKiller::hasEnded).getExitCodeLong();
-    if (code == null || code > 1) {
+    if (code != null && code == NONE_FOUND) {
+      return "its processes cannot be found, because it has cleared its environment";
+    } else if (code == null || code > NOT_PERMITTED) {
       return "the container cannot run a shell to kill it";
     }
     return code == 0 ? "" : "it has a process that its user may not kill";
   }
 
-  /**
-   * Kills the processes by their ids on this machine, and returns whether that has worked. A local
-   * socket may lead to another machine, so each process must be in the container's cgroup.
-   */
+  /** Kills the processes by their ids on this machine, and returns whether that has worked. */
   private boolean killFromHost(long pid) {
     Set<Long> found = new HashSet<>(Set.of(pid));
-    if (!Transports.isLocal(engine.address()) || !read(pid, "cgroup").contains(container)) {
+    if (!isOnThisMachine(pid)) {
       return false;
     }
     Set<Long> killed = new HashSet<>();

@@ -233,7 +233,7 @@ final class EngineCommand implements Interaction {
   private int exitCode(String ended) throws IOException, InterruptedException {
     boolean runs = false;
     for (int look = 0; look < SETTLE_POLLS; look++) {
-      InspectExecResponse state = engine.calls().inspectExecCmd(ended).exec();
+      InspectExecResponse state = inspect(ended);
       runs = Boolean.TRUE.equals(state.isRunning());
       if (CommandKiller.hasEnded(state)) {
         return state.getExitCodeLong().intValue();
@@ -246,5 +246,14 @@ final class EngineCommand implements Interaction {
       throw new IOException("the connection to the container engine has ended before the command");
     }
     return CANNOT_RUN;
+  }
+
+  /** Throws an {@link IOException} if the engine fails, so that the command is killed. */
+  private InspectExecResponse inspect(String command) throws IOException {
+    try {
+      return engine.calls().inspectExecCmd(command).exec();
+    } catch (RuntimeException failure) {
+      throw new IOException(EngineFailures.text(failure), failure);
+    }
   }
 }
