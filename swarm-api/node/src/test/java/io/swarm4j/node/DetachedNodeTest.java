@@ -93,6 +93,15 @@ class DetachedNodeTest {
   }
 
   @Test
+  void theDeadlineIsStoredEvenIfNoLeaderConfirmsIt() {
+    manager.close();
+
+    worker.detach(LONG);
+
+    assertThat(deadline().isAhead()).isTrue();
+  }
+
+  @Test
   void aFailedStartDoesNotProlongTheWait() {
     worker.detach(Duration.ofMinutes(10));
     RuntimeFactory neverReady =

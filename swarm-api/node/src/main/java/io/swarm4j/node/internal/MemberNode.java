@@ -897,7 +897,7 @@ public final class MemberNode implements AutoCloseable {
       throw unconfirmed;
     }
     if (!closed) {
-      restart.confirmed(wait);
+      restart.storeDeadline(wait);
       restart.expectEndWithin(wait);
     }
     giveUpLeadership();
@@ -943,9 +943,12 @@ public final class MemberNode implements AutoCloseable {
     beginRestart(wanted);
     Duration wait = restart.limit(wanted);
     // A member whose cluster has not formed has no agent that could ask the leader.
-    if (!awaitsFormation && Joining.await(agent.prepareToDetach(wait, limit))) {
-      restart.confirmed(wait);
-    } else if (!wait.isZero()) {
+    boolean confirmed = !awaitsFormation && Joining.await(agent.prepareToDetach(wait, limit));
+    if (confirmed || !wait.isZero()) {
+      // Without a confirmation too, the next process must leave the containers alone until then.
+      restart.storeDeadline(wait);
+    }
+    if (!confirmed && !wait.isZero()) {
       LOG.warn(
           "no leader has confirmed that it will wait for this node, which detaches all the same; the"
               + " managers may replace its tasks if it does not return in time");

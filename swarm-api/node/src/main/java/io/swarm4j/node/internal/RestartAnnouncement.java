@@ -69,8 +69,8 @@ final class RestartAnnouncement {
     }
   }
 
-  /** Stores the deadline of a wait that the leader has confirmed. */
-  synchronized void confirmed(Duration wait) {
+  /** Stores the deadline of the announced wait. */
+  synchronized void storeDeadline(Duration wait) {
     if (deadline != null && wait.isZero()) {
       deadline.clear();
     } else if (deadline != null) {
