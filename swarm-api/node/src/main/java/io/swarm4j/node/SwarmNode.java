@@ -865,7 +865,8 @@ public final class SwarmNode implements AutoCloseable {
    *
    * <pre>{@code
    * SwarmNode node = SwarmNode.builder(Path.of("data")).start();
-   * Runtime.getRuntime().addShutdownHook(new Thread(() -> node.detach(Duration.ofMinutes(2))));
+   * Thread hook = new Thread(() -> node.detach(Duration.ofMinutes(2)));
+   * java.lang.Runtime.getRuntime().addShutdownHook(hook);
    * }</pre>
    *
    * <p>This method does what {@link #prepareRestart} does, and also stops Java tasks and host
