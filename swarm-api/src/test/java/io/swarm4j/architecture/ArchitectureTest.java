@@ -94,6 +94,7 @@ class ArchitectureTest {
 
         // Stored types
         Rules.storedTypesAreWrittenDown(),
+        Rules.ownRecordsHaveAKind(),
         Rules.recordsCompareAllComponents(),
 
         // Determinism, and respect for the host JVM

@@ -20,11 +20,13 @@ import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Placement;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.codec.RecordCodec;
+import io.swarm4j.store.internal.RecordKind;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -209,6 +211,25 @@ final class Rules {
   }
 
   /**
+   * Allows only the listed classes to create a record. {@code RecordsApi} creates the records of
+   * users, and the store copies existing records.
+   */
+  static ArchRule ownRecordsHaveAKind() {
+    return classes()
+        .that()
+        .haveNameNotMatching(
+            ".*\\.(RecordKind|RecordsApi|StoredRecord|ReceiptTable|StoreTransaction)")
+        .should(
+            not(
+                DescribedPredicate.describe(
+                    "create a StoredRecord",
+                    access ->
+                        access.getTargetOwner().isEquivalentTo(StoredRecord.class)
+                            && access.getName().matches("of|<init>"))))
+        .because("StoredRecordsTest checks only the records that have a RecordKind");
+  }
+
+  /**
    * Allows only the listed classes to start a task or to change its state. A fenced task's
    * successor starts once the earlier tasks of its slot have ended, so any other caller could break
    * that guarantee.
@@ -272,7 +293,7 @@ final class Rules {
   static ArchRule onlyListedClassesAccessAllScopes() {
     return CompositeArchRule.of(
             onlyCall(
-                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes|DataPolicies|InternalRecords|WriterWarnings|NodeProcess",
+                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes|DataPolicies|WriterWarnings|NodeProcess",
                 Confinement.class,
                 "whole"))
         .and(
@@ -280,6 +301,11 @@ final class Rules {
                 "Host|VolumesApi|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|ScenarioApplication",
                 Host.class,
                 "whole"))
+        .and(
+            onlyCall(
+                "LabelledVolumes|LastSlots|StopgapSlots|StorageClaims|TaskGrants|VolumeCopies|VolumeProbes",
+                RecordKind.class,
+                "fromAnyScope"))
         .because("a new caller needs a review, and a row in ScopeWalkTest");
   }
 

@@ -1,15 +1,14 @@
 package io.swarm4j.orchestrator;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.model.Payload;
-import io.swarm4j.model.RecordId;
-import io.swarm4j.model.Scope;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,13 +30,27 @@ final class DeletedAttempts {
    */
   private static final int LEVEL = 5;
 
-  private static final String KIND = StoredRecord.RESERVED + "attempts";
+  private static final RecordKind<Stored> RECORDS =
+      RecordKind.of("swarm4j.attempts", LEVEL, RecordFormat.of(Stored::encode, Stored::decode));
   private static final int STORED_ENTRIES = 32;
+
+  /** The attempts of one spec version, in the format of {@link Attempts#text}. */
+  private record Stored(String specVersion, String attempts) {
+    Payload encode() {
+      return Payload.of(specVersion + ":" + attempts);
+    }
+
+    static Stored decode(StoredRecord record) {
+      String[] parts = RecordFormat.TEXT.decode(record).split(":", 2);
+      new Attempts(STORED_ENTRIES).addAll(parts[1]); // Throws if the text is damaged.
+      return new Stored(parts[0], parts[1]);
+    }
+  }
 
   private DeletedAttempts() {}
 
   static boolean canBeStored(State state) {
-    return state.cluster().featureLevel() >= LEVEL;
+    return RECORDS.isAvailable(state);
   }
 
   /** Adds a task that is about to be deleted to the stored restart attempts of its slot. */
@@ -46,14 +59,9 @@ final class DeletedAttempts {
     attempts.addAll(of(tx, task));
     attempts.add(task.meta().updatedAt(), 1);
     attempts.keepNewest(maxAttempts);
-    StoredRecord present = tx.record(id(task));
-    StoredRecord record =
-        StoredRecord.of(
-            Scope.DEFAULT,
-            KIND,
-            name(task),
-            Payload.of(task.specVersion() + ":" + attempts.text()));
-    tx.put(present == null ? record : record.withMeta(present.meta()));
+    tx.put(
+        RECORDS.record(
+            name(task), new Stored(String.valueOf(task.specVersion()), attempts.text())));
   }
 
   /**
@@ -61,10 +69,11 @@ final class DeletedAttempts {
    * format of {@link Attempts#text}. Returns an empty string if none are stored.
    */
   static String of(State state, Task task) {
-    StoredRecord record = state.record(id(task));
-    String value = record == null ? "" : new String(record.value().bytes(), UTF_8);
-    String prefix = task.specVersion() + ":";
-    return value.startsWith(prefix) ? value.substring(prefix.length()) : "";
+    StoredRecord record = RECORDS.find(state, name(task));
+    // The attempts of another spec version are ignored, even if they are damaged.
+    return record != null && RecordFormat.TEXT.decode(record).startsWith(task.specVersion() + ":")
+        ? RECORDS.read(record).attempts()
+        : "";
   }
 
   /**
@@ -72,10 +81,10 @@ final class DeletedAttempts {
    * that slot and run remains.
    */
   static void forgetIfLast(Transaction tx, Task deleted) {
-    if (tx.record(id(deleted)) != null
+    if (RECORDS.find(tx, name(deleted)) != null
         && tx.tasksIn(deleted.serviceId(), deleted.slot()).stream()
             .noneMatch(task -> task.iteration() == deleted.iteration())) {
-      tx.delete(id(deleted));
+      RECORDS.delete(tx, name(deleted));
     }
   }
 
@@ -85,7 +94,7 @@ final class DeletedAttempts {
    */
   static Set<ServiceId> tidy(Transaction tx) {
     Set<ServiceId> services = new HashSet<>();
-    for (StoredRecord record : List.copyOf(tx.records(KIND))) {
+    for (StoredRecord record : List.copyOf(RECORDS.all(tx))) {
       ServiceId service = ServiceId.parse(record.name().substring(0, record.name().indexOf('/')));
       if (tx.tasksOf(service).stream().anyMatch(task -> name(task).equals(record.name()))) {
         services.add(service);
@@ -94,10 +103,6 @@ final class DeletedAttempts {
       }
     }
     return services;
-  }
-
-  private static RecordId id(Task task) {
-    return RecordId.of(Scope.DEFAULT, KIND, name(task));
   }
 
   private static String name(Task task) {

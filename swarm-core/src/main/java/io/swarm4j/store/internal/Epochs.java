@@ -31,11 +31,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Epochs {
   /**
-   * The prefix of the kinds of records that order a node to delete volume data. The node's id
-   * follows the prefix. A record is named {@code <scope id>/<volume>}, with an empty volume for all
-   * volumes of the scope.
+   * The records that order a node to delete volume data, with one kind for each node id. A record
+   * is named {@code <scope id>/<volume>}, with an empty volume for all volumes of the scope. From
+   * the feature level of these records on, all nodes confirm a deletion.
    */
-  public static final String DELETION_KIND = StoredRecord.RESERVED + "deletion.";
+  public static final RecordKind<String> DELETIONS =
+      RecordKind.of("swarm4j.deletion.", 4, RecordFormat.TEXT);
 
   private static final Logger LOG = LoggerFactory.getLogger(Epochs.class);
 
@@ -100,7 +101,7 @@ public final class Epochs {
         LOG.warn(
             "The pending deletion of volume {} on node {} is cancelled, because a newer volume may have that name. If you do not need the data, remove the volume on that node.",
             record.name().replaceFirst("^/", ""),
-            record.kind().substring(DELETION_KIND.length()));
+            DELETIONS.suffixOf(record));
       } else if (!object.id().equals(LostRevisions.ID)) {
         objects.add(object);
       }
@@ -114,7 +115,7 @@ public final class Epochs {
   }
 
   private static boolean deletesOneVolume(StoredRecord record) {
-    return record.kind().startsWith(DELETION_KIND) && !record.name().endsWith("/");
+    return DELETIONS.includes(record) && !record.name().endsWith("/");
   }
 
   /**

@@ -4,16 +4,12 @@ import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Payload;
-import io.swarm4j.model.RecordId;
-import io.swarm4j.model.Scope;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -29,16 +25,21 @@ import org.jspecify.annotations.Nullable;
  * service and its network, so that it also holds when a stack is removed and deployed again.
  */
 public final class LanClaims {
-  private static final String KIND = StoredRecord.RESERVED + "lan-claim";
+  private static final RecordKind<Claim> RECORDS =
+      RecordKind.of("swarm4j.lan-claim", 10, RecordFormat.fields(" ", Claim::fields, Claim::parse));
 
   /** The addresses that a task may still use on a node. */
   public record Claim(TaskId task, NodeId node, List<Ip> addresses) {
-    private static Claim of(StoredRecord record) {
-      String[] words = new String(record.value().bytes(), StandardCharsets.UTF_8).split(" ", -1);
+    private static Claim parse(String task, List<String> fields) {
       return new Claim(
-          TaskId.parse(record.name()),
-          NodeId.parse(words[0]),
-          Stream.of(words).skip(1).map(Ip::parse).toList());
+          TaskId.parse(task),
+          NodeId.parse(fields.get(0)),
+          fields.stream().skip(1).map(Ip::parse).toList());
+    }
+
+    private List<String> fields() {
+      return Stream.concat(Stream.of(node.toString()), addresses.stream().map(Ip::toString))
+          .toList();
     }
   }
 
@@ -53,31 +54,26 @@ public final class LanClaims {
     if (node == null || task.state().isTerminal() || task.state().isBefore(TaskState.ASSIGNED)) {
       return;
     }
-    List<String> addresses = new ArrayList<>();
+    List<Ip> addresses = new ArrayList<>();
     for (Attachment attachment : task.attachments()) {
       Network network = tx.network(attachment.network());
       if (network != null && network.onLan()) {
-        addresses.add(attachment.address().toString());
+        addresses.add(attachment.address());
       }
     }
     if (!addresses.isEmpty() && tx.node(node) != null && of(tx, task.id()) == null) {
-      tx.put(
-          StoredRecord.of(
-              Scope.DEFAULT,
-              KIND,
-              task.id().toString(),
-              Payload.of(node + " " + String.join(" ", addresses))));
+      RECORDS.put(tx, task.id(), new Claim(task.id(), node, addresses));
     }
   }
 
   /** Returns the claim of a task, or null if it has none. */
   public static @Nullable Claim of(State state, TaskId task) {
-    StoredRecord record = state.record(id(task));
-    return record == null ? null : Claim.of(record);
+    StoredRecord record = RECORDS.find(state, task);
+    return record == null ? null : RECORDS.read(record);
   }
 
   public static List<Claim> all(State state) {
-    return state.records(KIND).stream().map(Claim::of).toList();
+    return RECORDS.all(state).stream().map(RECORDS::read).toList();
   }
 
   /** Ends the claims of those tasks on a node that are known to have ended. */
@@ -91,14 +87,10 @@ public final class LanClaims {
   }
 
   private static void releaseIf(Transaction tx, Predicate<Claim> isOver) {
-    for (StoredRecord record : List.copyOf(tx.records(KIND))) {
-      if (isOver.test(Claim.of(record))) {
+    for (StoredRecord record : List.copyOf(RECORDS.all(tx))) {
+      if (isOver.test(RECORDS.read(record))) {
         tx.delete(record.id());
       }
     }
-  }
-
-  private static RecordId id(TaskId task) {
-    return RecordId.of(Scope.DEFAULT, KIND, task.toString());
   }
 }

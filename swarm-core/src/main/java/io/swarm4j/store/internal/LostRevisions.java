@@ -2,7 +2,6 @@ package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.RecordId;
-import io.swarm4j.model.Scope;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -24,8 +23,10 @@ public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
   /** The feature level from which lost revisions are stored. */
   public static final int LEVEL = 10;
 
-  private static final String KIND = StoredRecord.RESERVED + "lost-revisions";
-  static final RecordId ID = RecordId.of(Scope.DEFAULT, KIND, "all");
+  private static final RecordKind<LostRevisions> RECORDS =
+      RecordKind.of("swarm4j.lost-revisions", LEVEL, RecordFormat.encoded(LostRevisions.class));
+  private static final String KEY = "all";
+  static final RecordId ID = RECORDS.id(KEY);
   private static final LostRevisions NONE = new LostRevisions(List.of(), false);
 
   /**
@@ -40,7 +41,7 @@ public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
   /** Reads the lost revisions from the state of the whole swarm. */
   public static LostRevisions of(State state) {
     StoredRecord record = state.record(ID);
-    return record == null ? NONE : Encoded.read(LostRevisions.class, record.value());
+    return record == null ? NONE : RECORDS.read(record);
   }
 
   /** Returns the record for a restored state that continues at the given revision. */
@@ -58,7 +59,6 @@ public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
   }
 
   private StoredRecord record(Meta meta) {
-    return StoredRecord.of(Scope.DEFAULT, KIND, "all", Encoded.of(LostRevisions.class, this))
-        .withMeta(meta);
+    return RECORDS.record(KEY, this).withMeta(meta);
   }
 }

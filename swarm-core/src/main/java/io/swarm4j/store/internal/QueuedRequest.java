@@ -80,7 +80,7 @@ public record QueuedRequest(
 
   /** Decodes a stored request. The result always has an arrival. */
   public static QueuedRequest of(StoredRecord record) {
-    QueuedRequest request = decode(record);
+    QueuedRequest request = RequestTable.RECORDS.read(record);
     return request.arrival != null
         ? request
         : request.with(
@@ -89,11 +89,7 @@ public record QueuedRequest(
 
   /** Checks whether a record enqueues a new request, instead of changing an existing one. */
   public static boolean isNew(StoredRecord record) {
-    return decode(record).arrival == null;
-  }
-
-  private static QueuedRequest decode(StoredRecord record) {
-    return Encoded.read(QueuedRequest.class, record.value());
+    return RequestTable.RECORDS.read(record).arrival == null;
   }
 
   /** Returns the name of the record that holds a key. No id contains its first character. */
@@ -102,11 +98,9 @@ public record QueuedRequest(
   }
 
   public StoredRecord toRecord(String scope) {
-    return StoredRecord.of(
-        scope,
-        RequestTable.kindOf(job),
-        key.isEmpty() || hasFailed() ? id.toString() : nameForKey(key),
-        Encoded.of(QueuedRequest.class, this));
+    return RequestTable.kindOf(job)
+        .in(scope)
+        .record(key.isEmpty() || hasFailed() ? id.toString() : nameForKey(key), this);
   }
 
   public boolean hasFailed() {

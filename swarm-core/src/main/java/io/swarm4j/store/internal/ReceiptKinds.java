@@ -1,17 +1,28 @@
 package io.swarm4j.store.internal;
 
-import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Payload;
 
 /**
  * The kinds of the records that serve as receipts. A receipt shows that a request has been applied,
  * so that a retry is not applied again.
  */
 public final class ReceiptKinds {
+  /** The feature level that has introduced transactions, which always store a receipt. */
+  private static final int LEVEL = 3;
+
   /** The kind of the receipts for requests with a user-supplied request id. */
-  public static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
+  public static final String OF_REQUESTS = "swarm4j.request";
 
   /** The kind of the receipts that are needed only while their API call is in progress. */
-  public static final String OF_WRITES = StoredRecord.RESERVED + "write";
+  public static final String OF_WRITES = "swarm4j.write";
+
+  /** The receipts of {@link #OF_REQUESTS}, whose value is the fingerprint of a transaction. */
+  public static final RecordKind<Payload> REQUESTS =
+      RecordKind.of(OF_REQUESTS, LEVEL, RecordFormat.BYTES);
+
+  /** The receipts of {@link #OF_WRITES}, whose value is a fingerprint or empty. */
+  public static final RecordKind<Payload> WRITES =
+      RecordKind.of(OF_WRITES, LEVEL, RecordFormat.BYTES);
 
   private ReceiptKinds() {}
 

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 public record RequestTable(PersistentMap<String, RequestQueue> queues, int count, long bytes) {
   public static final RequestTable EMPTY = new RequestTable(PersistentMap.empty(), 0, 0);
 
-  private static final String KIND = StoredRecord.RESERVED + "queue.";
+  static final RecordKind<QueuedRequest> RECORDS =
+      RecordKind.of(
+          "swarm4j.queue.", QueuedRequest.LEVEL, RecordFormat.encoded(QueuedRequest.class));
 
   /** Returns the requests of a scope. The read is not recorded for conflict detection. */
   public static RequestTable of(State state, String scope) {
@@ -44,17 +46,17 @@ public record RequestTable(PersistentMap<String, RequestQueue> queues, int count
         : null;
   }
 
-  public static String kindOf(String job) {
-    return (KIND + job.toLowerCase(Locale.ROOT)).intern();
+  public static RecordKind<QueuedRequest> kindOf(String job) {
+    return RECORDS.with(job.toLowerCase(Locale.ROOT));
   }
 
   public static boolean isRequest(@Nullable StoreObject object) {
-    return object instanceof StoredRecord record && record.kind().startsWith(KIND);
+    return RECORDS.includes(object);
   }
 
   /** Returns the name of a request's job in lower case. */
   public static String jobOf(StoredRecord request) {
-    return request.kind().substring(KIND.length());
+    return RECORDS.suffixOf(request);
   }
 
   public RequestQueue queue(String job) {

@@ -1,20 +1,16 @@
 package io.swarm4j.volume.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.model.Node;
-import io.swarm4j.model.Payload;
-import io.swarm4j.model.RecordId;
-import io.swarm4j.model.Scope;
-import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Knows whether a node joined the swarm after a volume with the node's host name was recorded.
@@ -24,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * the real order. If they are misleading, it lists the volume in an internal record of the node.
  */
 public final class JoinOrder {
-  private static final String KIND = StoredRecord.RESERVED + "misdated-volumes";
-  private static final int LEVEL = 7;
+  private static final RecordKind<List<String>> MISDATED =
+      RecordKind.of("swarm4j.misdated-volumes", 7, RecordFormat.lines(line -> line));
 
   private JoinOrder() {}
 
@@ -51,7 +47,7 @@ public final class JoinOrder {
   private static void note(Transaction tx, Node node, Volume volume, boolean joinedAfter) {
     if (node.hostname().equals(volume.hostname())
         && !node.id().equals(volume.home())
-        && tx.cluster().featureLevel() >= LEVEL) {
+        && MISDATED.isAvailable(tx)) {
       Set<String> volumes = misdated(tx, node);
       String id = volume.id().toString();
       if (seemsLater(node, volume) == joinedAfter ? volumes.remove(id) : volumes.add(id)) {
@@ -60,25 +56,15 @@ public final class JoinOrder {
     }
   }
 
-  private static @Nullable StoredRecord recordOf(State state, Node node) {
-    return state.record(RecordId.of(Scope.DEFAULT, KIND, node.id().toString()));
-  }
-
   private static Set<String> misdated(State state, Node node) {
-    StoredRecord record = recordOf(state, node);
-    return new TreeSet<>(
-        record == null ? List.of() : new String(record.value().bytes(), UTF_8).lines().toList());
+    return new TreeSet<>(MISDATED.get(state, node.id(), List.of()));
   }
 
   private static void store(Transaction tx, Node node, Set<String> volumes) {
-    StoredRecord present = recordOf(tx, node);
-    if (!volumes.isEmpty()) {
-      StoredRecord record =
-          StoredRecord.of(
-              Scope.DEFAULT, KIND, node.id().toString(), Payload.of(String.join("\n", volumes)));
-      tx.put(present == null ? record : record.withMeta(present.meta()));
-    } else if (present != null) {
-      tx.delete(present.id());
+    if (volumes.isEmpty()) {
+      MISDATED.delete(tx, node.id());
+    } else {
+      MISDATED.put(tx, node.id(), List.copyOf(volumes));
     }
   }
 }

@@ -5,12 +5,14 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
-import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,12 +28,15 @@ import org.jspecify.annotations.Nullable;
  * stateless.
  */
 public final class LabelledVolumes {
-  private static final InternalRecords SHARED =
-      new InternalRecords(StoredRecord.RESERVED + "shared-volumes");
+  private static final RecordKind<List<String>> SHARED =
+      RecordKind.of(
+              "swarm4j.shared-volumes", FormerTexts.TYPED_LEVEL, RecordFormat.lines(line -> line))
+          .fromAnyScope();
 
   /** The volumes that a node has last found to be shared. These records outlive the services. */
-  private static final InternalRecords SHARED_NAMES =
-      new InternalRecords(StoredRecord.RESERVED + "shared-volume-name");
+  private static final RecordKind<String> SHARED_NAMES =
+      RecordKind.of("swarm4j.shared-volume-name", VolumeCopies.LEVEL, RecordFormat.TEXT)
+          .fromAnyScope();
 
   private LabelledVolumes() {}
 
@@ -105,7 +110,7 @@ public final class LabelledVolumes {
     if (shared.isEmpty()) {
       forget(tx, name.service());
     } else {
-      SHARED.put(tx, name.service(), String.join("\n", shared));
+      SHARED.put(tx, name.service(), List.copyOf(shared));
     }
   }
 
@@ -119,7 +124,6 @@ public final class LabelledVolumes {
   }
 
   private static Set<String> shared(State state, ServiceId service) {
-    String text = SHARED.get(state, service);
-    return new TreeSet<>(text == null ? List.of() : text.lines().toList());
+    return new TreeSet<>(SHARED.get(state, service, List.of()));
   }
 }

@@ -9,7 +9,8 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.Encoded;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import io.swarm4j.store.internal.VolumeIndex;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,8 +37,9 @@ import org.jspecify.annotations.Nullable;
 public final class LastSlots {
   private static final int LEVEL = 11;
   private static final SlotKey FIRST = new SlotKey.Numbered(1);
-  private static final InternalRecords RECORDS =
-      new InternalRecords(StoredRecord.RESERVED + "last-slots");
+  private static final RecordKind<Stops> RECORDS =
+      RecordKind.of("swarm4j.last-slots", VolumeCopies.LEVEL, RecordFormat.encoded(Stops.class))
+          .fromAnyScope();
 
   /** The content of a record, which has the latest stop of each service that mounts one volume. */
   public record Stops(String scope, List<Stop> stops) {}
@@ -111,10 +113,7 @@ public final class LastSlots {
               tx.cluster().featureLevel(),
               name.isWritten(),
               sources));
-      RECORDS.put(
-          tx,
-          key(service.scope(), name),
-          Encoded.of(Stops.class, new Stops(service.scope(), stops)));
+      RECORDS.put(tx, key(service.scope(), name), new Stops(service.scope(), stops));
     }
   }
 
@@ -173,7 +172,7 @@ public final class LastSlots {
 
   private static List<Stop> stops(State state, String scope, VolumeName name) {
     StoredRecord record = RECORDS.find(state, key(scope, name));
-    return record == null ? List.of() : Encoded.read(Stops.class, record.value()).stops();
+    return record == null ? List.of() : RECORDS.read(record).stops();
   }
 
   private static UUID key(String scope, VolumeName name) {
@@ -184,13 +183,13 @@ public final class LastSlots {
   /** Forgets the stops of which no slot has a copy any more. */
   public static void forgetReleased(Transaction tx) {
     for (StoredRecord record : RECORDS.all(tx)) {
-      Stops stored = Encoded.read(Stops.class, record.value());
+      Stops stored = RECORDS.read(record);
       State scope = tx.in(stored.scope());
       List<Stop> kept = stored.stops().stream().filter(stop -> hasCopy(scope, stop)).toList();
       if (kept.isEmpty()) {
         tx.delete(record.id());
       } else if (kept.size() < stored.stops().size()) {
-        RECORDS.put(tx, record.name(), Encoded.of(Stops.class, new Stops(stored.scope(), kept)));
+        RECORDS.put(tx, record.name(), new Stops(stored.scope(), kept));
       }
     }
   }

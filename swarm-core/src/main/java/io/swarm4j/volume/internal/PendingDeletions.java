@@ -1,8 +1,8 @@
 package io.swarm4j.volume.internal;
 
+import static io.swarm4j.store.internal.Epochs.DELETIONS;
+
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Payload;
-import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.StoredRecord;
@@ -10,7 +10,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.store.internal.LevelRaise;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +20,6 @@ import org.jspecify.annotations.Nullable;
  * methods must be given the state of the whole swarm, not the part that one tenant can see.
  */
 public final class PendingDeletions {
-  private static final String KIND = Epochs.DELETION_KIND;
-
-  /** The feature level from which all nodes confirm a deletion. */
-  private static final int LEVEL = 4;
 
   private PendingDeletions() {}
 
@@ -35,16 +30,16 @@ public final class PendingDeletions {
    * @param volume the name of the volume, or an empty string for all volumes of the scope
    */
   public static void add(Transaction tx, NodeId node, String scope, String volume) {
-    LevelRaise.require(tx, LEVEL, "deleting the data of a volume");
+    LevelRaise.require(tx, DELETIONS.level(), "deleting the data of a volume");
     if (tx.node(node) != null) {
       String name = name(idOf(tx, scope), volume);
-      tx.put(StoredRecord.of(Scope.DEFAULT, KIND + node, name, Payload.of(name)));
+      tx.put(DELETIONS.with(node).record(name, name));
     }
   }
 
   /** Returns the records of the deletions that the given node has yet to perform. */
   public static List<StoredRecord> of(State state, NodeId node) {
-    return state.records(KIND + node);
+    return DELETIONS.with(node).all(state);
   }
 
   /**
@@ -52,9 +47,7 @@ public final class PendingDeletions {
    * as a record. Returns null if the given record is of another kind.
    */
   public static @Nullable NodeId node(StoredRecord record) {
-    return record.kind().startsWith(KIND)
-        ? NodeId.parse(record.kind().substring(KIND.length()))
-        : null;
+    return DELETIONS.includes(record) ? NodeId.parse(DELETIONS.suffixOf(record)) : null;
   }
 
   /** Returns the id of the scope whose data is to be deleted, or null for the default scope. */
@@ -87,7 +80,7 @@ public final class PendingDeletions {
   }
 
   static boolean isPending(State state, @Nullable NodeId node, String scope, String volume) {
-    return state.record(RecordId.of(Scope.DEFAULT, KIND + node, name(idOf(state, scope), volume)))
+    return DELETIONS.with(String.valueOf(node)).find(state, name(idOf(state, scope), volume))
         != null;
   }
 

@@ -1,9 +1,6 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.model.Mount;
-import io.swarm4j.model.Payload;
-import io.swarm4j.model.RecordId;
-import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
@@ -13,14 +10,14 @@ import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.Sha256;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import java.nio.charset.StandardCharsets;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one internal record for each service that has had a task as a single writer. The records
@@ -30,21 +27,22 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods need the state of the whole swarm.
  */
 public final class SingleWriters {
-  private static final String KIND = StoredRecord.RESERVED + "single-writer";
+  private static final RecordKind<List<String>> USED =
+      RecordKind.of("swarm4j.single-writer", FenceLabels.LEVEL, RecordFormat.lines(line -> line));
 
   private SingleWriters() {}
 
   /** Returns the services that have or have had a task as a single writer. */
   public static List<Service> services(State state) {
-    return state.records(KIND).stream()
+    return USED.all(state).stream()
         .flatMap(record -> Stream.ofNullable(state.service(ServiceId.parse(record.name()))))
         .toList();
   }
 
   /** Records the service of a task, and the storage on which the tasks of its slot have run. */
   public static void note(Transaction tx, Task writer) {
-    StoredRecord present = tx.record(id(writer.serviceId()));
-    Set<String> used = used(present);
+    StoredRecord present = USED.find(tx, writer.serviceId());
+    Set<String> used = new TreeSet<>(present == null ? List.of() : USED.read(present));
     boolean changed = present == null;
     for (Task task : tx.tasksIn(writer.serviceId(), writer.slot())) {
       if (task.status().container() != null) {
@@ -56,20 +54,14 @@ public final class SingleWriters {
       }
     }
     if (changed) {
-      StoredRecord record =
-          StoredRecord.of(
-              Scope.DEFAULT,
-              KIND,
-              writer.serviceId().toString(),
-              Payload.of(String.join("\n", used)));
-      tx.put(present == null ? record : record.withMeta(present.meta()));
+      USED.put(tx, writer.serviceId(), List.copyOf(used));
     }
   }
 
   /** Deletes the record of a service that no longer exists. */
   public static void forget(Transaction tx, ServiceId service) {
-    if (tx.record(id(service)) != null) {
-      tx.delete(id(service));
+    if (USED.find(tx, service) != null) {
+      USED.delete(tx, service);
       LabelledVolumes.forget(tx, service);
     }
   }
@@ -79,7 +71,7 @@ public final class SingleWriters {
     if (!FenceLabels.isSingleWriter(spec)) {
       return spec;
     }
-    Set<String> used = used(state.record(id(task.serviceId())));
+    Set<String> used = Set.copyOf(USED.get(state, task.serviceId(), List.of()));
     return spec.withLabel(
         FenceLabels.USED,
         spec.task().container().mounts().stream()
@@ -93,14 +85,5 @@ public final class SingleWriters {
     List<String> places =
         SharedStorage.places(task.serviceId(), state.specOf(task), task.slot(), mount);
     return HexFormat.of().formatHex(Sha256.of(places.get(places.size() - 1)), 0, 8);
-  }
-
-  private static Set<String> used(@Nullable StoredRecord record) {
-    String text = record == null ? "" : new String(record.value().bytes(), StandardCharsets.UTF_8);
-    return new TreeSet<>(text.lines().toList());
-  }
-
-  private static RecordId id(ServiceId service) {
-    return RecordId.of(Scope.DEFAULT, KIND, service.toString());
   }
 }

@@ -5,18 +5,18 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
-import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -26,8 +26,10 @@ import java.util.stream.Stream;
  * and remove the one with the data. This class is stateless.
  */
 public final class StopgapSlots {
-  private static final InternalRecords RECORDS =
-      new InternalRecords(StoredRecord.RESERVED + "stopgap-slots");
+  private static final RecordKind<List<Integer>> RECORDS =
+      RecordKind.of(
+              "swarm4j.stopgap-slots", VolumeCopies.LEVEL, RecordFormat.lines(Integer::valueOf))
+          .fromAnyScope();
 
   private StopgapSlots() {}
 
@@ -68,10 +70,7 @@ public final class StopgapSlots {
   }
 
   private static Set<Integer> stored(State state, ServiceId service) {
-    return Stream.ofNullable(RECORDS.get(state, service))
-        .flatMap(String::lines)
-        .map(Integer::valueOf)
-        .collect(Collectors.toCollection(TreeSet::new));
+    return new TreeSet<>(RECORDS.get(state, service, List.of()));
   }
 
   /** Records for each of the slots that a service is about to get whether it is a stopgap. */
@@ -102,10 +101,7 @@ public final class StopgapSlots {
     if (stopgaps.isEmpty()) {
       forget(tx, service.id());
     } else {
-      RECORDS.put(
-          tx,
-          service.id(),
-          stopgaps.stream().map(String::valueOf).collect(Collectors.joining("\n")));
+      RECORDS.put(tx, service.id(), List.copyOf(stopgaps));
     }
   }
 

@@ -8,10 +8,14 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The leader's answer to the question whether a task may still write to its storage.
@@ -24,9 +28,12 @@ import java.util.function.Predicate;
  * <p>This class is stateless.
  */
 public final class StorageClaims {
-  private static final InternalRecords RECORDS =
-      new InternalRecords(StoredRecord.RESERVED + "storage-claim");
-  private static final String SEPARATOR = "\0";
+  private static final RecordKind<Claim> RECORDS =
+      RecordKind.of(
+              "swarm4j.storage-claim",
+              FormerTexts.TYPED_LEVEL,
+              RecordFormat.fields("\0", Claim::fields, Claim::parse))
+          .fromAnyScope();
 
   /**
    * The storage of a task that the swarm has orphaned or deleted while its node was down.
@@ -34,19 +41,18 @@ public final class StorageClaims {
    * @param name the task's name, such as {@code import.1}
    */
   public record Claim(TaskId task, NodeId node, String scope, String name, SharedStorage storage) {
-    private static Claim of(StoredRecord record) {
-      List<String> fields = List.of(InternalRecords.text(record).split(SEPARATOR, -1));
+    private static Claim parse(String task, List<String> fields) {
       return new Claim(
-          TaskId.parse(record.name()),
+          TaskId.parse(task),
           NodeId.parse(fields.get(0)),
           fields.get(1),
           fields.get(2),
           new SharedStorage(fields.subList(3, fields.size()), List.of()));
     }
 
-    private String text() {
-      return String.join(
-          SEPARATOR, node.toString(), scope, name, String.join(SEPARATOR, storage.written()));
+    private List<String> fields() {
+      return Stream.concat(Stream.of(node.toString(), scope, name), storage.written().stream())
+          .toList();
     }
   }
 
@@ -107,22 +113,20 @@ public final class StorageClaims {
       SharedStorage storage = SharedStorage.of(tx, task);
       if (!storage.written().isEmpty()) {
         RECORDS.put(
-            tx,
-            task.id(),
-            new Claim(task.id(), node, task.scope(), tx.nameOf(task), storage).text());
+            tx, task.id(), new Claim(task.id(), node, task.scope(), tx.nameOf(task), storage));
       }
     }
   }
 
   /** Returns the claims of the tasks that the swarm has given up. */
   public static List<Claim> kept(State state) {
-    return RECORDS.all(state).stream().map(Claim::of).toList();
+    return RECORDS.all(state).stream().map(RECORDS::read).toList();
   }
 
   /** Ends the kept claims of those tasks on a node that are known to have ended. */
   public static void release(Transaction tx, NodeId node, Predicate<TaskId> hasEnded) {
     for (StoredRecord record : List.copyOf(RECORDS.all(tx))) {
-      if (hasEnded.test(TaskId.parse(record.name())) && Claim.of(record).node().equals(node)) {
+      if (hasEnded.test(TaskId.parse(record.name())) && RECORDS.read(record).node().equals(node)) {
         tx.delete(record.id());
       }
     }

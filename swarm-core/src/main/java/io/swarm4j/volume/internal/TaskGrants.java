@@ -11,10 +11,13 @@ import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +28,12 @@ import org.jspecify.annotations.Nullable;
  * come from the task's status and the service's history. This class is stateless.
  */
 public final class TaskGrants {
-  private static final InternalRecords RECORDS =
-      new InternalRecords(StoredRecord.RESERVED + "task-grant");
+  private static final RecordKind<Grant> RECORDS =
+      RecordKind.of(
+              "swarm4j.task-grant",
+              FormerTexts.TYPED_LEVEL,
+              RecordFormat.fields("\n", Grant::fields, (task, fields) -> Grant.parse(fields)))
+          .fromAnyScope();
 
   /**
    * The stored facts about one task.
@@ -39,16 +46,17 @@ public final class TaskGrants {
   private record Grant(boolean withheld, Duration stopGrace, @Nullable String address) {
     static final Grant NONE = new Grant(false, Duration.ZERO, null);
 
-    static Grant parse(String text) {
-      String[] lines = text.split("\n", -1);
+    static Grant parse(List<String> fields) {
       return new Grant(
-          Boolean.parseBoolean(lines[0]),
-          Duration.parse(lines[1]),
-          lines.length > 2 ? lines[2] : null);
+          Boolean.parseBoolean(fields.get(0)),
+          Duration.parse(fields.get(1)),
+          fields.size() > 2 ? fields.get(2) : null);
     }
 
-    String text() {
-      return withheld + "\n" + stopGrace + (address == null ? "" : "\n" + address);
+    List<String> fields() {
+      return Stream.concat(
+              Stream.of(String.valueOf(withheld), stopGrace.toString()), Stream.ofNullable(address))
+          .toList();
     }
   }
 
@@ -56,7 +64,7 @@ public final class TaskGrants {
 
   /** Checks whether the swarm's feature level allows typed states of storage and fences. */
   public static boolean areStored(State state) {
-    return state.cluster().featureLevel() >= FormerTexts.TYPED_LEVEL;
+    return RECORDS.isAvailable(state);
   }
 
   /** Checks whether a change has raised the swarm to the level at which typed states are stored. */
@@ -183,8 +191,7 @@ public final class TaskGrants {
   }
 
   private static Grant of(State state, Task task) {
-    String text = RECORDS.get(state, task.id());
-    return text == null ? Grant.NONE : Grant.parse(text);
+    return RECORDS.get(state, task.id(), Grant.NONE);
   }
 
   private static void update(Transaction tx, Task task, UnaryOperator<Grant> change) {
@@ -193,7 +200,7 @@ public final class TaskGrants {
       if (grant.equals(Grant.NONE)) {
         RECORDS.delete(tx, task.id());
       } else {
-        RECORDS.put(tx, task.id(), grant.text());
+        RECORDS.put(tx, task.id(), grant);
       }
     }
   }

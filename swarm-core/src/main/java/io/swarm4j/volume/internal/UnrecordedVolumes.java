@@ -1,20 +1,17 @@
 package io.swarm4j.volume.internal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Payload;
-import io.swarm4j.model.RecordId;
-import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,7 +54,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class UnrecordedVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(UnrecordedVolumes.class);
-  private static final String KIND = StoredRecord.RESERVED + "unrecorded-volumes";
+  private static final RecordKind<List<Held>> RECORDS =
+      RecordKind.of(
+          "swarm4j.unrecorded-volumes",
+          VolumeCatalog.LEVEL,
+          RecordFormat.fields(
+              "\n",
+              volumes -> volumes.stream().map(UnrecordedVolumes::field).toList(),
+              (node, fields) -> fields.stream().map(UnrecordedVolumes::parse).toList()));
 
   /**
    * The maximum number of volumes with unknown names that are stored for one node. A container
@@ -152,7 +156,7 @@ public final class UnrecordedVolumes {
    * the stored volume lists of nodes that have been removed.
    */
   public static void adoptAll(Transaction tx) {
-    tx.records(KIND).stream()
+    RECORDS.all(tx).stream()
         .filter(record -> tx.node(NodeId.parse(record.name())) == null)
         .toList()
         .forEach(record -> tx.delete(record.id()));
@@ -266,40 +270,31 @@ public final class UnrecordedVolumes {
   }
 
   private static Stream<Node> holders(State state) {
-    return state.records(KIND).stream()
+    return RECORDS.all(state).stream()
         .flatMap(record -> Stream.ofNullable(state.node(NodeId.parse(record.name()))));
   }
 
-  /**
-   * Returns the stored list of a node's unrecorded volumes. The stored text has one line of the
-   * form {@code <scope id>/<name>} for each volume.
-   */
   private static Set<Held> of(State state, NodeId node) {
-    StoredRecord record = state.record(RecordId.of(Scope.DEFAULT, KIND, node.toString()));
-    Set<Held> volumes = new LinkedHashSet<>();
-    if (record != null) {
-      for (String line : new String(record.value().bytes(), UTF_8).split("\n", -1)) {
-        String[] parts = line.split("/", 2);
-        volumes.add(new Held(parts[0].isEmpty() ? null : ScopeId.parse(parts[0]), parts[1]));
-      }
-    }
-    return volumes;
+    return new LinkedHashSet<>(RECORDS.get(state, node, List.of()));
   }
 
   private static void store(Transaction tx, NodeId node, Set<Held> volumes) {
     if (volumes.equals(of(tx, node))) {
       return;
     }
-    String text =
-        volumes.stream()
-            .map(volume -> Objects.toString(volume.scope(), "") + "/" + volume.name())
-            .collect(Collectors.joining("\n"));
-    StoredRecord record = StoredRecord.of(Scope.DEFAULT, KIND, node.toString(), Payload.of(text));
-    StoredRecord present = tx.record(record.id());
     if (volumes.isEmpty()) {
-      tx.delete(record.id());
+      RECORDS.delete(tx, node);
     } else {
-      tx.put(present == null ? record : record.withMeta(present.meta()));
+      RECORDS.put(tx, node, List.copyOf(volumes));
     }
+  }
+
+  private static String field(Held volume) {
+    return Objects.toString(volume.scope(), "") + "/" + volume.name();
+  }
+
+  private static Held parse(String field) {
+    String[] parts = field.split("/", 2);
+    return new Held(parts[0].isEmpty() ? null : ScopeId.parse(parts[0]), parts[1]);
   }
 }

@@ -17,8 +17,9 @@ import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.Encoded;
 import io.swarm4j.store.internal.LostRevisions;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,13 +37,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VolumeCopies {
   static final int LEVEL = LostRevisions.LEVEL;
-  static final InternalRecords RECORDS = new InternalRecords(StoredRecord.RESERVED + "volume-copy");
+  static final RecordKind<CopyFacts> RECORDS =
+      RecordKind.of("swarm4j.volume-copy", LEVEL, RecordFormat.encoded(CopyFacts.class))
+          .fromAnyScope();
 
   private VolumeCopies() {}
 
   /** Checks whether the swarm has the feature level at which nodes check their volumes. */
   public static boolean areTracked(State state) {
-    return state.cluster().featureLevel() >= LEVEL;
+    return RECORDS.isAvailable(state);
   }
 
   /**
@@ -57,14 +60,12 @@ public final class VolumeCopies {
 
   /** Checks whether a change concerns the facts of a copy. */
   public static boolean isOfFacts(Change change) {
-    return change.latest() instanceof StoredRecord record && record.kind().equals(RECORDS.kind());
+    return RECORDS.includes(change.latest());
   }
 
   public static CopyFacts of(State state, Volume volume) {
     StoredRecord record = RECORDS.find(state, volume.id());
-    return record == null
-        ? CopyFacts.of(0, volume.meta().createdAt())
-        : Encoded.read(CopyFacts.class, record.value());
+    return record == null ? CopyFacts.of(0, volume.meta().createdAt()) : RECORDS.read(record);
   }
 
   static void update(Transaction tx, Volume volume, UnaryOperator<CopyFacts> change) {
@@ -72,7 +73,7 @@ public final class VolumeCopies {
       CopyFacts before = of(tx, volume);
       CopyFacts after = change.apply(before);
       if (!after.equals(before)) {
-        RECORDS.put(tx, volume.id(), Encoded.of(CopyFacts.class, after));
+        RECORDS.put(tx, volume.id(), after);
       }
     }
   }

@@ -185,9 +185,9 @@ public final class VolumeFeed {
     if (change.latest() instanceof Volume volume) {
       changed(commit, volume.id(), volumes);
     } else if (change.latest() instanceof StoredRecord record) {
-      if (record.kind().equals(VolumeProbes.RECORDS.kind())) {
-        on(VolumeProbes.read(record).node(), volumes);
-      } else if (record.kind().equals(VolumeCopies.RECORDS.kind())) {
+      if (VolumeProbes.RECORDS.includes(record)) {
+        on(VolumeProbes.RECORDS.read(record).node(), volumes);
+      } else if (VolumeCopies.RECORDS.includes(record)) {
         changed(commit, VolumeId.parse(record.name()), volumes);
       }
     } else if (change.latest() instanceof Service service) {

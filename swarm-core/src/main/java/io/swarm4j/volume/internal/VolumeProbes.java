@@ -8,7 +8,8 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import io.swarm4j.store.internal.Encoded;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * The question is a stored record, so that any manager can ask.
  */
 public final class VolumeProbes {
-  static final InternalRecords RECORDS =
-      new InternalRecords(StoredRecord.RESERVED + "volume-probe");
+  static final RecordKind<Question> RECORDS =
+      RecordKind.of(
+              "swarm4j.volume-probe", VolumeCopies.LEVEL, RecordFormat.encoded(Question.class))
+          .fromAnyScope();
 
   /**
    * A stored question.
@@ -36,12 +39,8 @@ public final class VolumeProbes {
         tx.revision()
             + "-"
             + VolumeId.of(Objects.toString(volume.scope(), ""), volume.name(), node);
-    RECORDS.put(tx, name, Encoded.of(Question.class, new Question(node, volume, null)));
+    RECORDS.put(tx, name, new Question(node, volume, null));
     return name;
-  }
-
-  static Question read(StoredRecord record) {
-    return Encoded.read(Question.class, record.value());
   }
 
   /** Returns the questions that a node has yet to answer. */
@@ -53,22 +52,19 @@ public final class VolumeProbes {
   }
 
   private static boolean isOpen(StoredRecord record, NodeId node) {
-    Question question = read(record);
+    Question question = RECORDS.read(record);
     return question.node().equals(node) && question.exists() == null;
   }
 
   private static VolumeManifest.Probe probe(StoredRecord record) {
-    return new VolumeManifest.Probe(read(record).volume(), record.meta().version());
+    return new VolumeManifest.Probe(RECORDS.read(record).volume(), record.meta().version());
   }
 
   static void answer(Transaction tx, NodeId node, VolumeReport.Answer answer) {
     for (StoredRecord record : List.copyOf(RECORDS.all(tx))) {
       if (isOpen(record, node) && probe(record).equals(answer.probe())) {
         RECORDS.put(
-            tx,
-            record.name(),
-            Encoded.of(
-                Question.class, new Question(node, answer.probe().volume(), answer.exists())));
+            tx, record.name(), new Question(node, answer.probe().volume(), answer.exists()));
       }
     }
   }
@@ -76,7 +72,7 @@ public final class VolumeProbes {
   /** Returns whether the volume exists, or an empty result if the node has not answered. */
   public static Optional<Boolean> answerTo(State state, String question) {
     return Optional.ofNullable(RECORDS.find(state, question))
-        .map(VolumeProbes::read)
+        .map(RECORDS::read)
         .map(Question::exists);
   }
 

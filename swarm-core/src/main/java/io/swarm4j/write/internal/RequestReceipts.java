@@ -2,7 +2,7 @@ package io.swarm4j.write.internal;
 
 import io.swarm4j.model.OutcomeUnknownException;
 import io.swarm4j.model.Payload;
-import io.swarm4j.model.Scope;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.Confinement;
@@ -10,6 +10,8 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.ReadSet;
 import io.swarm4j.store.internal.ReceiptKinds;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
@@ -67,8 +69,15 @@ public final class RequestReceipts {
   private static final int RECEIPT_LEVEL = 4;
 
   private static final Payload NO_CONTENT = new Payload(new byte[0]);
-  private static final StoredRecord HORIZON =
-      StoredRecord.of(Scope.DEFAULT, StoredRecord.RESERVED + "horizon", "receipts", NO_CONTENT);
+  private static final RecordKind<Long> HORIZON =
+      RecordKind.of(
+          "swarm4j.horizon",
+          HORIZON_LEVEL,
+          RecordFormat.of(
+              revision -> new Payload(ByteBuffer.allocate(Long.BYTES).putLong(revision).array()),
+              record -> ByteBuffer.wrap(record.value().bytes()).getLong()));
+  private static final String HORIZON_KEY = "receipts";
+  private static final RecordId HORIZON_ID = HORIZON.id(HORIZON_KEY);
 
   private RequestReceipts() {}
 
@@ -77,7 +86,7 @@ public final class RequestReceipts {
    * receipt is a stored record that shows that the request was applied.
    */
   public static StoredRecord of(String scope, long request) {
-    return StoredRecord.of(scope, OF_WRITES, Long.toHexString(request), NO_CONTENT);
+    return ReceiptKinds.WRITES.in(scope).record(Long.toHexString(request), NO_CONTENT);
   }
 
   /**
@@ -108,13 +117,13 @@ public final class RequestReceipts {
    */
   private static long horizon(State state) {
     Supplier<Optional<StoredRecord>> read =
-        () -> Optional.ofNullable(Confinement.whole(state).record(HORIZON.id()));
+        () -> Optional.ofNullable(Confinement.whole(state).record(HORIZON_ID));
     // Keeps this read out of the transaction's read set. If a follower forwards the transaction,
     // the leader need not validate this read. The leader always compares its own value with the
     // revision on which a forwarded write is based.
     StoredRecord horizon =
         (state instanceof Transaction tx ? ReadSet.unrecorded(tx, read) : read.get()).orElse(null);
-    return horizon == null ? 0 : ByteBuffer.wrap(horizon.value().bytes()).getLong();
+    return horizon == null ? 0 : HORIZON.read(horizon);
   }
 
   /**
@@ -123,9 +132,8 @@ public final class RequestReceipts {
    * receipt no longer proves that a request was not applied.
    */
   public static void advanceHorizon(Transaction tx, long revision) {
-    if (tx.cluster().featureLevel() >= HORIZON_LEVEL && revision > horizon(tx)) {
-      Payload value = new Payload(ByteBuffer.allocate(Long.BYTES).putLong(revision).array());
-      tx.put(new StoredRecord(HORIZON.id(), HORIZON.meta(), HORIZON.kind(), HORIZON.name(), value));
+    if (HORIZON.isAvailable(tx) && revision > horizon(tx)) {
+      tx.put(HORIZON.record(HORIZON_KEY, revision));
     }
   }
 

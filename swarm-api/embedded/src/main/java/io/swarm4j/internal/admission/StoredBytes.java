@@ -216,8 +216,7 @@ final class StoredBytes {
       if (change.after() instanceof StoredRecord) {
         return 0;
       } else if (change.after() instanceof Service job && job.spec().mode().isJob()) {
-        for (StoredRecord request :
-            whole.in(job.scope()).records(RequestTable.kindOf(job.name()))) {
+        for (StoredRecord request : RequestTable.kindOf(job.name()).all(whole.in(job.scope()))) {
           bytes += size(request);
         }
       }

@@ -22,6 +22,8 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.ReadSet;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -65,8 +67,8 @@ public final class CallQueue implements Reconciler {
   static final int MAX_WAITING = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(CallQueue.class);
-  private static final int LEVEL = 5;
-  private static final String KIND = StoredRecord.RESERVED + "call.";
+  private static final RecordKind<Ticket> TICKETS =
+      RecordKind.of("swarm4j.call.", 5, RecordFormat.of(Ticket::encode, Ticket::decode));
 
   private final Map<ServiceId, Set<RecordId>> queues = new LinkedHashMap<>();
 
@@ -125,28 +127,32 @@ public final class CallQueue implements Reconciler {
    * guarantees support for the queue on every manager that may become the leader.
    */
   static boolean isAvailable(State state) {
-    return state.cluster().featureLevel() >= LEVEL;
+    return TICKETS.isAvailable(state);
   }
 
   /** Returns one stored record for each queued request to run the job, in no particular order. */
   public static List<StoredRecord> tickets(State state, Service job) {
-    return state.in(job.scope()).records(KIND + job.id());
+    return ticketsOf(job).all(state.in(job.scope()));
   }
 
   /** Returns the number of queued calls whose timeouts have not expired. */
   static int waiting(State state, Service job, Instant now) {
     return (int)
         tickets(state, job).stream()
-            .filter(each -> now.isBefore(Ticket.decode(each).deadline()))
+            .filter(each -> now.isBefore(TICKETS.read(each).deadline()))
             .count();
   }
 
+  private static RecordKind<Ticket> ticketsOf(Service job) {
+    return TICKETS.with(job.id()).in(job.scope());
+  }
+
   static RecordId ticketId(Service job, String call) {
-    return RecordId.of(job.scope(), KIND + job.id(), call);
+    return ticketsOf(job).id(call);
   }
 
   static void add(Transaction tx, Service job, String call, Ticket ticket) {
-    tx.put(StoredRecord.of(job.scope(), KIND + job.id(), call, ticket.encode()));
+    tx.put(ticketsOf(job).record(call, ticket));
   }
 
   /**
@@ -162,7 +168,7 @@ public final class CallQueue implements Reconciler {
     Service job = ReadSet.unrecorded(tx, () -> Optional.ofNullable(tx.service(id))).orElse(null);
     return job == null
         ? null
-        : addingRun(job, tx.now(), Ticket.decode((StoredRecord) change.latest()).parameters());
+        : addingRun(job, tx.now(), TICKETS.read((StoredRecord) change.latest()).parameters());
   }
 
   /** Returns the change by which quotas and hooks judge a further run of a job. */
@@ -203,8 +209,8 @@ public final class CallQueue implements Reconciler {
   }
 
   private static @Nullable ServiceId jobOf(StoreObject object) {
-    return object instanceof StoredRecord record && record.kind().startsWith(KIND)
-        ? ServiceId.parse(record.kind().substring(KIND.length()))
+    return object instanceof StoredRecord record && TICKETS.includes(record)
+        ? ServiceId.parse(TICKETS.suffixOf(record))
         : null;
   }
 
@@ -260,7 +266,7 @@ public final class CallQueue implements Reconciler {
         continue;
       }
       Service job = tx.service(id);
-      Ticket ticket = Ticket.decode(stored);
+      Ticket ticket = TICKETS.read(stored);
       if (job != null && accepts(tx, job, ticket)) {
         if (!JobWrites.mayStart(job)) {
           return;

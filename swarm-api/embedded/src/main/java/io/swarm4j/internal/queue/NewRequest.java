@@ -121,7 +121,7 @@ public final class NewRequest {
    */
   public Premise.Key target(String scope) {
     return new Premise.Key(
-        Premise.Type.RECORD, scope, RequestTable.kindOf(job), QueuedRequest.nameForKey(key));
+        Premise.Type.RECORD, scope, RequestTable.kindOf(job).name(), QueuedRequest.nameForKey(key));
   }
 
   /**

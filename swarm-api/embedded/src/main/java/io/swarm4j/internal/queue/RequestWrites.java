@@ -45,7 +45,7 @@ public final class RequestWrites {
 
   private static @Nullable StoredRecord holderOf(State state, String job, String key) {
     return state.record(
-        RecordId.of(state.confinedTo(), RequestTable.kindOf(job), QueuedRequest.nameForKey(key)));
+        RequestTable.kindOf(job).in(state.confinedTo()).id(QueuedRequest.nameForKey(key)));
   }
 
   public static void retry(Transaction tx, String job, String id) {
@@ -145,7 +145,7 @@ public final class RequestWrites {
   }
 
   private static void removeAll(Transaction tx, String job) {
-    tx.records(RequestTable.kindOf(job)).forEach(request -> tx.delete(request.id()));
+    RequestTable.kindOf(job).all(tx).forEach(request -> tx.delete(request.id()));
   }
 
   /**

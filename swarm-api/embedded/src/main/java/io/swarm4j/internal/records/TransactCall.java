@@ -13,6 +13,8 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.ReceiptKinds;
+import io.swarm4j.store.internal.RecordKind;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.Failures;
 import io.swarm4j.write.internal.Premise;
@@ -41,7 +43,7 @@ public final class TransactCall {
 
   private final Host user;
   private final Host host;
-  private final String kind;
+  private final RecordKind<Payload> kind;
   private final String requestId;
   private final RecordId receipt;
   private final @Nullable String content;
@@ -76,9 +78,9 @@ public final class TransactCall {
     this.user = user;
     this.host = Draft.hostFor(user);
     this.chance = host.options().time().newChance();
-    this.kind = requestId == null ? Receipts.OF_WRITES : Receipts.OF_REQUESTS;
+    this.kind = (requestId == null ? ReceiptKinds.WRITES : ReceiptKinds.REQUESTS).in(user.scope());
     this.requestId = requestId == null ? Long.toHexString(chance.nextLong()) : requestId;
-    this.receipt = RecordId.of(user.scope(), kind, this.requestId);
+    this.receipt = kind.id(this.requestId);
     this.content = content;
     this.work = work;
     this.context = host.context();
@@ -110,7 +112,7 @@ public final class TransactCall {
    * revision of the commit.
    */
   public CompletionStage<Long> start() {
-    return start(kind.equals(Receipts.OF_REQUESTS), result);
+    return start(kind.name().equals(Receipts.OF_REQUESTS), result);
   }
 
   /** Starts the transaction before the thread's next ones, and completes with the given outcome. */
@@ -254,7 +256,7 @@ public final class TransactCall {
   private boolean mayOverlookRepeat() {
     return !passedBarrier
         && content != null
-        && kind.equals(Receipts.OF_REQUESTS)
+        && kind.name().equals(Receipts.OF_REQUESTS)
         && !host.state().isLeading();
   }
 
@@ -377,7 +379,7 @@ public final class TransactCall {
         changedRead = draft.firstChangedRead(tx);
         return new Outcome(0, List.of());
       }
-      tx.put(StoredRecord.of(user.scope(), kind, requestId, fingerprint));
+      tx.put(kind.record(requestId, fingerprint));
       guard.wrote(tx);
       return new Outcome(tx.revision(), premises);
     }

@@ -4,8 +4,6 @@ import io.swarm4j.Workers;
 import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobStatus;
-import io.swarm4j.model.Payload;
-import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
@@ -19,7 +17,8 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LevelRaise;
-import java.nio.charset.StandardCharsets;
+import io.swarm4j.store.internal.RecordFormat;
+import io.swarm4j.store.internal.RecordKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,12 +37,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class WorkerPauses implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
-  private static final String KIND = StoredRecord.RESERVED + "pause";
-  private static final Payload MAKE_UP = Payload.of("make up");
+  private static final String MAKE_UP = "make up";
   private static final int MAX_WAITING = 100;
 
   /** The feature level from which all managers know pauses, retry keys and routed calls. */
   public static final int LEVEL = 8;
+
+  /** The time at which each worker was paused, or {@link #MAKE_UP}. */
+  private static final RecordKind<String> PAUSES =
+      RecordKind.of("swarm4j.pause", LEVEL, RecordFormat.TEXT);
 
   /** Raises the swarm to {@link #LEVEL}, or explains why the operation is not possible yet. */
   public static void requireLevel(Transaction tx, String operation) {
@@ -54,7 +56,7 @@ public final class WorkerPauses implements Reconciler {
   public static void pause(Transaction tx, String worker) {
     if (pausedSince(tx, worker) == null) {
       requireLevel(tx, "pausing worker " + worker);
-      store(tx, worker, Payload.of(tx.now().toString()));
+      PAUSES.put(tx, key(worker), tx.now().toString());
     }
   }
 
@@ -64,29 +66,20 @@ public final class WorkerPauses implements Reconciler {
       return;
     }
     if (makeUp) {
-      store(tx, worker, MAKE_UP);
+      PAUSES.put(tx, key(worker), MAKE_UP);
     } else {
-      tx.delete(id(worker));
+      PAUSES.delete(tx, key(worker));
     }
   }
 
-  private static void store(Transaction tx, String worker, Payload value) {
-    StoredRecord old = tx.record(id(worker));
-    StoredRecord next =
-        StoredRecord.of(Scope.DEFAULT, KIND, worker.toLowerCase(Locale.ROOT), value);
-    tx.put(old == null ? next : next.withMeta(old.meta()));
-  }
-
-  private static RecordId id(String worker) {
-    return RecordId.of(Scope.DEFAULT, KIND, worker.toLowerCase(Locale.ROOT));
+  private static String key(String worker) {
+    return worker.toLowerCase(Locale.ROOT);
   }
 
   /** Returns when a worker was paused in ISO 8601 format, or null if it is not paused. */
   public static @Nullable String pausedSince(State state, String worker) {
-    StoredRecord pause = state.record(id(worker));
-    return pause == null || pause.value().equals(MAKE_UP)
-        ? null
-        : new String(pause.value().bytes(), StandardCharsets.UTF_8);
+    String since = PAUSES.get(state, key(worker), MAKE_UP);
+    return since.equals(MAKE_UP) ? null : since;
   }
 
   /** Transfers a worker's pause to the spec of a new declaration. */
@@ -117,7 +110,7 @@ public final class WorkerPauses implements Reconciler {
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
-      if (change.latest() instanceof StoredRecord pause && pause.kind().equals(KIND)) {
+      if (change.latest() instanceof StoredRecord pause && PAUSES.includes(pause)) {
         apply(tx, pause.name());
       } else if (change.before() instanceof Service before
           && change.after() instanceof Service after
@@ -130,9 +123,9 @@ public final class WorkerPauses implements Reconciler {
 
   private static void apply(Transaction tx, String name) {
     String since = pausedSince(tx, name);
-    boolean makeUp = since == null && tx.record(id(name)) != null;
+    boolean makeUp = since == null && PAUSES.find(tx, key(name)) != null;
     if (makeUp) {
-      tx.delete(id(name));
+      PAUSES.delete(tx, key(name));
     }
     Service worker = tx.serviceNamed(name);
     if (worker == null
