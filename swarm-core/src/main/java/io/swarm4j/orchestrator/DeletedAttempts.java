@@ -1,6 +1,5 @@
 package io.swarm4j.orchestrator;
 
-
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoredRecord;

@@ -20,10 +20,12 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -218,13 +220,11 @@ final class StateJson {
   }
 
   private static String image(String reference) {
-    int at = reference.indexOf('@');
-    return at < 0 ? reference : reference.substring(0, at);
+    return new ImageReference(reference).withoutDigest();
   }
 
   private static String digest(String reference) {
-    int at = reference.indexOf('@');
-    return at < 0 ? "" : reference.substring(at + 1);
+    return Objects.requireNonNullElse(new ImageReference(reference).digest(), "");
   }
 
   private static String words(Enum<?> constant) {

@@ -25,14 +25,7 @@ public enum ImageSupport {
    * registry's prefixes, and adds the tag {@code latest} if there is none.
    */
   public static String normalized(String reference) {
-    int digest = reference.indexOf('@');
-    String text = digest < 0 ? reference : reference.substring(0, digest);
-    text = without("library/", without("docker.io/", text));
-    return text.lastIndexOf(':') > text.lastIndexOf('/') ? text : text + ":latest";
-  }
-
-  private static String without(String prefix, String text) {
-    return text.startsWith(prefix) ? text.substring(prefix.length()) : text;
+    return new ImageReference(reference).asRegistered();
   }
 
   /**

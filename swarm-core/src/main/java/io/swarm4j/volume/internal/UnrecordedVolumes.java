@@ -1,6 +1,5 @@
 package io.swarm4j.volume.internal;
 
-
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;

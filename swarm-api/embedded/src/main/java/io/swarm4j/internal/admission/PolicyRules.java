@@ -4,6 +4,7 @@ import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.ScopePolicies;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.Locale;
 
 /** Evaluates the image and placement rules of a {@link ScopePolicy} for service specs. */
 record PolicyRules(ScopePolicy policy) {
-  private static final String HUB = "docker.io/";
 
   static PolicyRules of(State whole, String scope) {
     return new PolicyRules(ScopePolicies.of(whole, scope));
@@ -28,14 +28,16 @@ record PolicyRules(ScopePolicy policy) {
     if (pattern.equals("*") || pattern.equals(image)) {
       return true;
     } else if (pattern.endsWith("/*")) {
-      String path = pattern.equals(HUB + "*") ? pattern : qualified(pattern);
+      String path = pattern.equals(ImageReference.HUB + "*") ? pattern : qualified(pattern);
       return name.startsWith(path.substring(0, path.length() - 1)) && !name.contains("/..");
     }
     String allowed = qualified(pattern);
     // Compares the two references without their tags if the allowed image has a digest, because
     // container engines then ignore the tag.
     if (allowed.contains("@")) {
-      return name.replaceFirst(":[^/@]*@", "@").equals(allowed.replaceFirst(":[^/@]*@", "@"));
+      return new ImageReference(name)
+          .withoutIgnoredTag()
+          .equals(new ImageReference(allowed).withoutIgnoredTag());
     }
     return name.equals(allowed)
         || name.startsWith(allowed + "@")
@@ -47,14 +49,7 @@ record PolicyRules(ScopePolicy policy) {
    * container engine would resolve it.
    */
   static String qualified(String image) {
-    String name = image.replaceFirst("^(index\\.)?docker\\.io/", "");
-    int slash = name.indexOf('/');
-    if (slash < 0) {
-      return HUB + "library/" + name;
-    }
-    String host = name.substring(0, slash);
-    boolean isHost = host.contains(".") || host.contains(":") || host.equals("localhost");
-    return isHost && name.equals(image) ? name : HUB + name;
+    return new ImageReference(image).qualified();
   }
 
   /**

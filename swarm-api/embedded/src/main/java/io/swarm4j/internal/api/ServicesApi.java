@@ -28,6 +28,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UsageReport;
+import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.Transaction;
@@ -398,10 +399,9 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
     } catch (SwarmException fault) {
       return CompletableFuture.failedFuture(fault);
     }
-    String image = present.spec().task().container().image();
-    int at = image.indexOf('@');
-    String tag = at < 0 ? image : image.substring(0, at);
-    String digest = at < 0 ? null : image.substring(at + 1);
+    ImageReference image = new ImageReference(present.spec().task().container().image());
+    String tag = image.withoutDigest();
+    String digest = image.digest();
     return ServiceLogins.resolve(registry, tag, ServiceLogins.of(tag, List.of(present.spec())))
         .thenApply(now -> new ImagePin(tag, digest, now.map(ResolvedImage::digest).orElse(null)));
   }

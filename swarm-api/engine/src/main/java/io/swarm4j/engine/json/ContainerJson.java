@@ -13,6 +13,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
 import java.time.Duration;
@@ -276,8 +277,7 @@ public final class ContainerJson {
 
   /** Returns the image reference without its digest, as {@code docker ps} shows it. */
   private static String image(ContainerSpec spec) {
-    int digest = spec.image().indexOf('@');
-    return digest < 0 ? spec.image() : spec.image().substring(0, digest);
+    return new ImageReference(spec.image()).withoutDigest();
   }
 
   private String name(Task task) {

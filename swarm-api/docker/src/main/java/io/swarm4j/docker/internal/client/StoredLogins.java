@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.github.dockerjava.api.model.AuthConfig;
+import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -154,10 +156,7 @@ public record StoredLogins(Path folder, String helpers, String variable) {
 
   /** Returns the key under which the credentials for an image's registry are stored. */
   public static String registry(String image) {
-    int slash = image.indexOf('/');
-    String first = slash < 0 ? "" : image.substring(0, slash);
-    boolean host = first.contains(".") || first.contains(":") || first.equals("localhost");
-    return host && !first.equals("docker.io") && !first.equals("index.docker.io") ? first : HUB;
+    return Objects.requireNonNullElse(new ImageReference(image).registry(), HUB);
   }
 
   /**

@@ -16,12 +16,14 @@ import io.swarm4j.docker.internal.client.StoredLogins;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.time.Time;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -446,19 +448,11 @@ public final class EngineImages {
   }
 
   private PullImageCmd command(String image, String platform, @Nullable AuthConfig login) {
-    int digest = image.indexOf('@');
-    int tag = image.indexOf(':', image.lastIndexOf('/') + 1);
-    String name = digest > 0 ? image.substring(0, digest) : image;
-    PullImageCmd command;
-    if (digest > 0) {
-      String repository = tag > 0 && tag < digest ? name.substring(0, tag) : name;
-      command = engine.pull(repository).withTag(image.substring(digest + 1));
-    } else if (tag > 0) {
-      command = engine.pull(name.substring(0, tag));
-      command.withTag(name.substring(tag + 1));
-    } else {
-      command = engine.pull(name).withTag("latest");
-    }
+    ImageReference reference = new ImageReference(image);
+    PullImageCmd command =
+        engine
+            .pull(reference.repository())
+            .withTag(Objects.requireNonNullElse(reference.digest(), reference.tag()));
     if (!platform.isEmpty()) {
       command.withPlatform(platform);
     }

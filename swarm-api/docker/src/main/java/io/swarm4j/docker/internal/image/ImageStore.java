@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.swarm4j.docker.internal.client.EngineConnection;
+import io.swarm4j.model.internal.ImageReference;
 import java.net.URLEncoder;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -71,11 +72,7 @@ public record ImageStore(EngineConnection engine) {
    * default registry, and has either a tag or a digest.
    */
   static String normalized(String reference) {
-    String name = reference.replaceFirst("^((index\\.)?docker\\.io/)?(library/(?=[^/]*$))?", "");
-    if (name.contains("@")) {
-      return name.replaceFirst(":[^/@]*@", "@");
-    }
-    return name.lastIndexOf(':') > name.lastIndexOf('/') ? name : name + ":latest";
+    return new ImageReference(reference).asListed();
   }
 
   /** Returns a normalized name without its tag or digest. */

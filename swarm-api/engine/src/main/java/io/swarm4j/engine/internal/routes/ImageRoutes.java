@@ -16,6 +16,7 @@ import io.swarm4j.engine.internal.TaskContainers;
 import io.swarm4j.engine.json.Digests;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.ImageReference;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -95,11 +96,8 @@ public final class ImageRoutes {
    * tag, and a reference with neither gets {@code :latest}.
    */
   private static String tag(String reference) {
-    if (reference.contains("@")) {
-      return "<none>:<none>";
-    }
-    boolean tagged = reference.lastIndexOf(':') > reference.lastIndexOf('/');
-    return tagged ? reference : reference + ":latest";
+    ImageReference image = new ImageReference(reference);
+    return image.digest() == null ? image.tagged() : "<none>:<none>";
   }
 
   private Response inspect(Call call) {
