@@ -19,6 +19,8 @@ module io.swarm4j {
       io.swarm4j.node;
   exports io.swarm4j.internal.assembly to
       io.swarm4j.node;
+  exports io.swarm4j.internal.jobs to
+      io.swarm4j.spring;
   exports io.swarm4j.internal.network to
       io.swarm4j.node;
   exports io.swarm4j.internal.workers to

@@ -3,7 +3,7 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.swarm4j.internal.api.JobsApi;
+import io.swarm4j.internal.jobs.JobsApi;
 import io.swarm4j.internal.workers.CallContext;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.JobRun;

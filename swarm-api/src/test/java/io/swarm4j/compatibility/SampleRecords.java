@@ -3,7 +3,7 @@ package io.swarm4j.compatibility;
 import static org.junit.platform.commons.support.ReflectionSupport.invokeMethod;
 
 import io.swarm4j.agent.Volumes.Held;
-import io.swarm4j.internal.api.CallQueue;
+import io.swarm4j.internal.jobs.CallQueue;
 import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Cluster;

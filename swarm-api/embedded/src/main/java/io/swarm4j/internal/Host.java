@@ -11,7 +11,7 @@ import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.api.Watches;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
-import io.swarm4j.internal.queue.RequestIds;
+import io.swarm4j.internal.jobs.RequestIds;
 import io.swarm4j.internal.records.CommitOrder;
 import io.swarm4j.internal.workers.CallContext;
 import io.swarm4j.model.PermissionDeniedException;

@@ -3,7 +3,7 @@ package io.swarm4j.spring;
 import io.micrometer.observation.ObservationRegistry;
 import io.swarm4j.Swarm;
 import io.swarm4j.Workers;
-import io.swarm4j.internal.api.JobsApi;
+import io.swarm4j.internal.jobs.JobsApi;
 import io.swarm4j.internal.workers.CallContext;
 import io.swarm4j.model.ServiceSpec;
 import java.util.List;

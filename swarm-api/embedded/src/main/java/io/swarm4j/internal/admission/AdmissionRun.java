@@ -1,6 +1,6 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.internal.api.CallQueue;
+import io.swarm4j.internal.jobs.CallQueue;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;

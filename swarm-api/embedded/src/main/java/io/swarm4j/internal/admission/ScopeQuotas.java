@@ -4,7 +4,7 @@ import static io.swarm4j.model.internal.QuotaAmounts.name;
 import static io.swarm4j.model.internal.QuotaAmounts.ofTask;
 import static io.swarm4j.model.internal.QuotaAmounts.text;
 
-import io.swarm4j.internal.api.CallQueue;
+import io.swarm4j.internal.jobs.CallQueue;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Id;

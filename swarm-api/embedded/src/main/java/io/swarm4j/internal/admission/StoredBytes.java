@@ -1,6 +1,6 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.internal.api.CallQueue;
+import io.swarm4j.internal.jobs.CallQueue;
 import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Id;

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds objects as Docker does: by full id, then by name, then by unique id prefix. */
-enum Lookup {
+public enum Lookup {
   TO_READ(1),
 
   /**
@@ -44,7 +44,7 @@ enum Lookup {
     this.shortestPrefix = shortestPrefix;
   }
 
-  Service service(State state, String key) {
+  public Service service(State state, String key) {
     Service meant = byId(key, id -> state.service(ServiceId.parse(id)));
     if (meant == null || meant.isRemoved()) {
       meant = state.serviceNamed(key);

@@ -1,6 +1,6 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.internal.queue.RequestWrites;
+import io.swarm4j.internal.jobs.RequestWrites;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;

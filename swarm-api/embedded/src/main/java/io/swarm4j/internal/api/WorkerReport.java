@@ -2,6 +2,8 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.WorkerStatus;
 import io.swarm4j.internal.admission.CronCalendar;
+import io.swarm4j.internal.jobs.CallQueue;
+import io.swarm4j.internal.jobs.RunResults;
 import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.internal.workers.WorkerSpecs;
 import io.swarm4j.model.JobRun;
@@ -12,19 +14,16 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.JobVariables;
-import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.State;
-import io.swarm4j.store.internal.TaskErrors;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Derives the status of a declared worker from its service and its tasks. */
-public final class WorkerReport {
+final class WorkerReport {
   private WorkerReport() {}
 
   static WorkerStatus of(State state, Service worker, Instant now) {
@@ -54,22 +53,9 @@ public final class WorkerReport {
             .map(WorkerStatus.Run::error)
             .filter(error -> !error.isEmpty())
             .findFirst()
-            .or(() -> job == null ? lastError(state, tasks) : Optional.empty())
+            .or(() -> job == null ? RunResults.lastError(state, tasks) : Optional.empty())
             .orElse(""),
         CallQueue.waiting(state, worker, now));
-  }
-
-  /**
-   * Checks whether the code of a run has done its work. A run that is cancelled or passes its
-   * deadline keeps that state, but its task is still stored as complete if the code finishes within
-   * the grace period. Only such code reports a result.
-   */
-  public static boolean hasCompleted(JobRun run, Collection<Task> tasksOfJob) {
-    return run.state() == JobRun.State.COMPLETED
-        || (run.state() != JobRun.State.SKIPPED
-            && JobCall.result(
-                    tasksOfJob.stream().filter(task -> task.iteration() == run.iteration()))
-                .isPresent());
   }
 
   private static WorkerStatus.Run describe(State state, JobRun run, List<Task> newestFirst) {
@@ -82,17 +68,10 @@ public final class WorkerReport {
         run.withParameters(JobVariables.arguments(run.parameters())),
         attempts.stream().flatMap(task -> member(state, task)).findFirst().orElse(""),
         failed || run.isActive()
-            ? lastError(state, attempts).orElse(failed ? run.message() : "")
+            ? RunResults.lastError(state, attempts).orElse(failed ? run.message() : "")
             : "",
-        JobCall.result(attempts.stream()).orElse(""),
-        hasCompleted(run, attempts));
-  }
-
-  public static Optional<String> lastError(State state, List<Task> tasks) {
-    return tasks.stream()
-        .filter(task -> TaskEnds.isOwnFailure(task) && !task.status().err().isEmpty())
-        .max(Comparator.comparing(task -> task.status().at()))
-        .map(task -> TaskErrors.forInspection(state, task).err());
+        RunResults.result(attempts.stream()).orElse(""),
+        RunResults.hasCompleted(run, attempts));
   }
 
   private static Stream<String> member(State state, Task task) {

@@ -3,6 +3,9 @@ package io.swarm4j.internal.api;
 import io.swarm4j.WorkerOperations;
 import io.swarm4j.WorkerStatus;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.jobs.CallArguments;
+import io.swarm4j.internal.jobs.JobsApi;
+import io.swarm4j.internal.jobs.RunResults;
 import io.swarm4j.internal.workers.WorkerPauses;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
@@ -176,7 +179,7 @@ public record WorkersApi(Host host) implements WorkerOperations {
     if (run.isActive()) {
       throw new ConflictException(
           subject + " is still active; wait until it has ended, or cancel it");
-    } else if (WorkerReport.hasCompleted(run, state.tasksOf(job.id()))) {
+    } else if (RunResults.hasCompleted(run, state.tasksOf(job.id()))) {
       String despite =
           run.state() == JobRun.State.COMPLETED
               ? ""

@@ -1,5 +1,5 @@
 /**
- * Implements the public API for services, tasks, nodes, networks, secrets, configs, jobs and
+ * Implements the public API for services, tasks, nodes, networks, secrets, configs, workers and
  * stacks. Start reading at {@link ServicesApi}, which shows how an API call becomes a transaction
  * on the leader.
  *

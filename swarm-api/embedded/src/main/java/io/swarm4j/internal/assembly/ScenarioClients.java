@@ -10,7 +10,7 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.SwarmOptions;
-import io.swarm4j.internal.api.JobsApi;
+import io.swarm4j.internal.jobs.JobsApi;
 import io.swarm4j.internal.records.RecordsApi;
 import io.swarm4j.internal.records.TransactCall;
 import io.swarm4j.model.Payload;

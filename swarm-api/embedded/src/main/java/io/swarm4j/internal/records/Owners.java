@@ -1,7 +1,7 @@
 package io.swarm4j.internal.records;
 
 import io.swarm4j.internal.api.StackRemoval;
-import io.swarm4j.internal.queue.RequestWrites;
+import io.swarm4j.internal.jobs.RequestWrites;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.RecordId;

@@ -2,7 +2,7 @@ package io.swarm4j.internal.records;
 
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.api.UpdateCall;
-import io.swarm4j.internal.queue.NewRequest;
+import io.swarm4j.internal.jobs.NewRequest;
 import io.swarm4j.internal.records.WaitingEnqueues.Caller;
 import io.swarm4j.internal.records.WaitingEnqueues.Waiter;
 import io.swarm4j.model.OutcomeUnknownException;

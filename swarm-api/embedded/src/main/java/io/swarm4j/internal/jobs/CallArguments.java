@@ -1,4 +1,4 @@
-package io.swarm4j.internal.api;
+package io.swarm4j.internal.jobs;
 
 import io.swarm4j.Workers;
 import io.swarm4j.internal.SwarmOptions;

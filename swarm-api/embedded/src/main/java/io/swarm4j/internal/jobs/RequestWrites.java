@@ -1,4 +1,4 @@
-package io.swarm4j.internal.queue;
+package io.swarm4j.internal.jobs;
 
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.JobRun;

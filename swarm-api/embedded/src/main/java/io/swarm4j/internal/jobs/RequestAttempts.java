@@ -1,8 +1,6 @@
-package io.swarm4j.internal.queue;
+package io.swarm4j.internal.jobs;
 
 import io.swarm4j.Jobs;
-import io.swarm4j.internal.api.CallQueue;
-import io.swarm4j.internal.api.WorkerReport;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Node;
@@ -93,7 +91,7 @@ final class RequestAttempts {
     if (job != null
         && run != null
         && WorkerLabels.isWorker(job.spec())
-        && WorkerReport.hasCompleted(run, tasks)) {
+        && RunResults.hasCompleted(run, tasks)) {
       tx.delete(entry.record().id());
     } else if (job != null && run != null && !progress.givenUp() && usesAttempt(tx, run, tasks)) {
       fail(tx, job, entry, errorOf(tx, run, tasks));
@@ -158,7 +156,7 @@ final class RequestAttempts {
 
   private static String errorOf(State state, JobRun run, List<Task> tasks) {
     return run.state() == JobRun.State.FAILED
-        ? WorkerReport.lastError(state, tasks).orElse(run.message())
+        ? RunResults.lastError(state, tasks).orElse(run.message())
         : run.message();
   }
 

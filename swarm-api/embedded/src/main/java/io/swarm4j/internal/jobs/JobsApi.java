@@ -1,13 +1,12 @@
-package io.swarm4j.internal.api;
+package io.swarm4j.internal.jobs;
 
 import io.swarm4j.JobQueue;
 import io.swarm4j.JobRequest;
 import io.swarm4j.Jobs;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.CronCalendar;
-import io.swarm4j.internal.queue.NewRequest;
-import io.swarm4j.internal.queue.QueueReport;
-import io.swarm4j.internal.queue.RequestWrites;
+import io.swarm4j.internal.api.Lookup;
+import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.records.SharedEnqueues;
 import io.swarm4j.internal.records.TransactCall;
 import io.swarm4j.model.Check;
@@ -92,7 +91,7 @@ public record JobsApi(Host host) implements Jobs {
     return "worker " + worker.name() + " is paused; resume it first";
   }
 
-  static JobRun startEvenIfPaused(
+  public static JobRun startEvenIfPaused(
       Transaction tx, Service service, @Nullable Instant due, Map<String, String> parameters) {
     if (!JobWrites.mayStart(
         service.withSpec(WorkerLabels.with(service.spec(), WorkerLabels.PAUSED, null)))) {
@@ -247,7 +246,7 @@ public record JobsApi(Host host) implements Jobs {
     return service;
   }
 
-  static JobRun run(Service service, int iteration) {
+  public static JobRun run(Service service, int iteration) {
     JobRun run = service.job() == null ? null : service.job().run(iteration);
     if (run == null) {
       throw new NotFoundException(

@@ -1,8 +1,9 @@
-package io.swarm4j.internal.api;
+package io.swarm4j.internal.jobs;
 
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.api.EndlessWatch;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.JobRun;
@@ -14,7 +15,6 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.TaskEnds;
@@ -32,7 +32,6 @@ import io.swarm4j.time.internal.MonotonicTime;
 import io.swarm4j.write.internal.RequestContext;
 import io.swarm4j.write.internal.RequestReceipts;
 import io.swarm4j.write.internal.RetryGuard;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -426,17 +425,7 @@ final class JobCall {
    * Returns the result of a job run, taken from the first completed task that reported a result.
    */
   static Optional<String> result(State state, Service service, JobRun run) {
-    return result(tasks(state, service, run));
-  }
-
-  static Optional<String> result(Stream<Task> tasksOfRun) {
-    return tasksOfRun
-        .filter(task -> task.state() == TaskState.COMPLETE)
-        .sorted(Comparator.comparing(Task::slot).thenComparingLong(Task::generation))
-        .flatMap(task -> Stream.ofNullable(task.status().container()))
-        .flatMap(container -> Stream.ofNullable(container.result()))
-        .findFirst()
-        .map(payload -> new String(payload.bytes(), StandardCharsets.UTF_8));
+    return RunResults.result(tasks(state, service, run));
   }
 
   private static Stream<Task> tasks(State state, Service service, JobRun run) {

@@ -1,9 +1,7 @@
-package io.swarm4j.internal.queue;
+package io.swarm4j.internal.jobs;
 
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.RecordLimits;
-import io.swarm4j.internal.api.CallArguments;
-import io.swarm4j.internal.api.JobsApi;
 import io.swarm4j.internal.records.RecordsApi;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;

@@ -1,6 +1,5 @@
-package io.swarm4j.internal.api;
+package io.swarm4j.internal.jobs;
 
-import io.swarm4j.internal.queue.QueueReport;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Payload;
@@ -136,7 +135,7 @@ public final class CallQueue implements Reconciler {
   }
 
   /** Returns the number of queued calls whose timeouts have not expired. */
-  static int waiting(State state, Service job, Instant now) {
+  public static int waiting(State state, Service job, Instant now) {
     return (int)
         tickets(state, job).stream()
             .filter(each -> now.isBefore(TICKETS.read(each).deadline()))

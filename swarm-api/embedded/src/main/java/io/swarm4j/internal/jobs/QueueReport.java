@@ -1,10 +1,8 @@
-package io.swarm4j.internal.queue;
+package io.swarm4j.internal.jobs;
 
 import io.swarm4j.JobQueue;
 import io.swarm4j.JobRequest;
 import io.swarm4j.internal.admission.ScopeQuotas;
-import io.swarm4j.internal.api.CallArguments;
-import io.swarm4j.internal.api.CallQueue;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
