@@ -23,7 +23,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks whether the fixed addresses in a service spec are available, when the service is created
  * or updated.
+ *
+ * @deprecated The swarm does not apply these checks. It accepts an address that is taken, and the
+ *     service's task then waits for that address. It also accepts the order start-first. Use {@code
+ *     services().explain} to find out why a task waits.
  */
+@Deprecated(since = "0.11.0")
 public final class AddressConflicts {
   private AddressConflicts() {}
 

@@ -16,7 +16,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.network.endpoint.EndpointTable;
-import io.swarm4j.network.ipam.AddressConflicts;
 import io.swarm4j.network.ports.PortConflicts;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
@@ -168,8 +167,7 @@ class AllocatorPropertyTest {
   }
 
   private boolean admitted(ServiceSpec spec, Service self) {
-    return PortConflicts.check(swarm.view(), spec, self == null ? null : self.id()).isEmpty()
-        && AddressConflicts.check(swarm.view(), spec, self == null ? null : self.id()).isEmpty();
+    return PortConflicts.check(swarm.view(), spec, self == null ? null : self.id()).isEmpty();
   }
 
   private ServiceSpec spec(String name) {

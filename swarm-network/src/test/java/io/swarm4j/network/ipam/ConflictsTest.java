@@ -13,8 +13,6 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.TaskSpecBuilder;
-import io.swarm4j.model.UpdatePolicy;
-import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.testing.Feature;
 import java.util.List;
@@ -35,10 +33,6 @@ class ConflictsTest {
         TaskSpecBuilder.builder(spec.task())
             .networks(List.of(new NetworkAttachmentSpec(network, List.of(), Ip.parse(address))))
             .build());
-  }
-
-  private List<Fault> check(ServiceSpec spec) {
-    return AddressConflicts.check(swarm.view(), spec, null);
   }
 
   @ParameterizedTest
@@ -85,44 +79,14 @@ class ConflictsTest {
   }
 
   @Test
-  void aFixedAddressThatAnotherServiceHasIsRefused() {
+  @SuppressWarnings("deprecation") // Released programs may still call this check.
+  void theDeprecatedCheckStillReportsAnAddressThatIsTaken() {
     swarm.overlay("backend", "10.0.9.0/24");
     Service first = swarm.service(fixed("first", "backend", "10.0.9.7"));
-    Service second = swarm.service(AllocatorFixture.spec("second", "backend"));
-    swarm.task(second, 1);
 
-    assertThat(check(fixed("x", "backend", "10.0.9.7")))
+    assertThat(AddressConflicts.check(swarm.view(), fixed("x", "backend", "10.0.9.7"), null))
         .singleElement()
         .satisfies(fault -> assertThat(fault.accepted()).contains("service 'first'"));
-    String vip = AllocatorFixture.virtualIps(second).get(0);
-    assertThat(check(fixed("x", "backend", vip)))
-        .singleElement()
-        .satisfies(fault -> assertThat(fault.accepted()).contains("service 'second'"));
-    assertThat(check(fixed("x", "backend", "10.0.9.4")))
-        .singleElement()
-        .satisfies(fault -> assertThat(fault.accepted()).contains("is already in use by task"));
-    assertThat(check(fixed("x", "backend", "10.0.9.8"))).isEmpty();
     assertThat(AddressConflicts.check(swarm.view(), first.spec(), first.id())).isEmpty();
-  }
-
-  @Test
-  void aFixedAddressThatNoTaskCanHaveIsRefused() {
-    swarm.overlay("backend", "10.0.9.0/24");
-    for (String address : new String[] {"10.0.9.1", "10.0.9.0", "10.0.9.255", "10.0.8.1"}) {
-      assertThat(check(fixed("x", "backend", address))).as(address).hasSize(1);
-    }
-  }
-
-  @Test
-  void aFixedAddressNeedsOneTaskAtATime() {
-    swarm.overlay("backend", "10.0.9.0/24");
-    ServiceSpec spec = fixed("x", "backend", "10.0.9.9");
-    assertThat(check(spec.withReplicas(2)))
-        .singleElement()
-        .satisfies(fault -> assertThat(fault.code()).isEqualTo(Fault.Code.CONTRADICTION));
-    assertThat(
-            check(spec.withUpdate(UpdatePolicy.builder().order(UpdateOrder.START_FIRST).build())))
-        .singleElement()
-        .satisfies(fault -> assertThat(fault.accepted()).contains("stop-first"));
   }
 }
