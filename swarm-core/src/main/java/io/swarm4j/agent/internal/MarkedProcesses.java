@@ -1,5 +1,6 @@
 package io.swarm4j.agent.internal;
 
+import io.swarm4j.model.internal.Trouble;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -173,7 +174,7 @@ public record MarkedProcesses(String file, String mark, String variable, String 
     } catch (NoSuchFileException | AccessDeniedException gone) {
       return "";
     } catch (IOException failure) {
-      if (String.valueOf(failure.getMessage()).contains("Too many open files")) {
+      if (Trouble.lacksDescriptors(failure)) {
         throw failure;
       }
       // The message may be translated, so this checks that another file can be opened.

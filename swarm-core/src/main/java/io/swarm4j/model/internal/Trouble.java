@@ -85,11 +85,18 @@ public record Trouble(Cause cause, String message) {
                     ? Cause.NO_DIRECT_MEMORY
                     : Cause.NO_HEAP;
         return Optional.of(ofShortage(cause, consequence));
-      } else if (each instanceof IOException && text.contains("Too many open files")) {
+      } else if (each instanceof IOException io && lacksDescriptors(io)) {
         return Optional.of(ofShortage(Cause.NO_DESCRIPTORS, consequence));
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Checks whether a failure reports that no file descriptor is left. Its causes are not checked.
+   */
+  public static boolean lacksDescriptors(IOException failure) {
+    return String.valueOf(failure.getMessage()).contains("Too many open files");
   }
 
   private static Trouble ofShortage(Cause cause, String consequence) {

@@ -1,5 +1,6 @@
 package io.swarm4j.network.dataplane.kernel;
 
+import io.swarm4j.model.internal.Trouble;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.time.Duration;
@@ -63,7 +64,7 @@ final class ProcessCommands implements CommandRunner {
    */
   static String remedy(IOException failure) {
     String message = String.valueOf(failure.getMessage());
-    if (message.matches("(?s).*(error[=:] ?2[34]\\b|Too many open files).*")) {
+    if (Trouble.lacksDescriptors(failure) || message.matches("(?s).*error[=:] ?2[34]\\b.*")) {
       return "too many files are open; raise the limit on open files (LimitNOFILE in systemd)";
     } else if (message.matches("(?s).*error[=:] ?1[12]\\b.*")) {
       return "the host cannot start another process; free memory, or raise the limit on processes";
