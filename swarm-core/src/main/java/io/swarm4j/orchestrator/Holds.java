@@ -21,11 +21,6 @@ import java.util.Objects;
  * starts and stops the tasks on the leader.
  */
 final class Holds {
-  /**
-   * The prefix of a rollback's status message when the rollback aborts a waiting update. An update
-   * can wait for jobs, canaries or approval.
-   */
-  static final String ABORTED = "release aborted";
 
   private Holds() {}
 

@@ -11,6 +11,7 @@ import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.FailureAction;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
+import io.swarm4j.model.internal.AbortedRelease;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.ReleaseLabels;
@@ -272,7 +273,7 @@ final class Releases {
     Hold hold = Objects.requireNonNull(bare.hold());
     boolean first = hold.stableVersion() == 0;
     if (!first && bare.spec().effectiveUpdate().failureAction() == FailureAction.ROLLBACK) {
-      ServiceWrites.rollbackFailed(tx, bare, Holds.ABORTED + " due to " + cause);
+      ServiceWrites.rollbackFailed(tx, bare, AbortedRelease.dueTo(cause));
     } else if (hold.stage() != Stage.FAILED) {
       String message =
           "release held due to "

@@ -17,6 +17,7 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdatePolicy.WhilePaused;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
+import io.swarm4j.model.internal.AbortedRelease;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
@@ -181,7 +182,7 @@ public final class ServiceWrites {
               + " holds its first release, so there is no earlier release to return to; remove or"
               + " update the service");
     }
-    return rollbackFailed(tx, service, Holds.ABORTED + " on request");
+    return rollbackFailed(tx, service, AbortedRelease.ON_REQUEST);
   }
 
   /**

@@ -17,6 +17,7 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.AbortedRelease;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.model.internal.StaleImages;
@@ -488,8 +489,9 @@ public final class Updater implements Reconciler {
     // Keeps the reason for an aborted update in the final status message. The rollback after an
     // abort completes immediately, so the docker CLI would never see the earlier message that gave
     // the reason.
+    AbortedRelease abort = AbortedRelease.of(status);
     String aborted =
-        status != null && status.message().startsWith(Holds.ABORTED) ? ", " + status.message() : "";
+        status != null && abort != null && abort.isRollingBack() ? ", " + status.message() : "";
     tx.put(
         done.withUpdateStatus(
             new UpdateStatus(

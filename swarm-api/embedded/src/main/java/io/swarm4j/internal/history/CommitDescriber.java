@@ -17,6 +17,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.AbortedRelease;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Rewind;
 import io.swarm4j.store.history.Step;
@@ -272,9 +273,9 @@ public final class CommitDescriber {
     UpdateStatus update = is.updateStatus();
     List<FieldChange> fields = new ArrayList<>(FieldChanges.of(was.spec(), is.spec()));
     if (!fields.isEmpty()) {
-      String message = update == null || was.hold() == null ? "" : update.message();
-      if (message.contains("release aborted")) {
-        String cause = message.contains(" due to ") ? Causes.ofRollout(message) : "";
+      AbortedRelease abort = was.hold() == null ? null : AbortedRelease.of(update);
+      if (abort != null) {
+        String cause = abort.cause() == null ? "" : "of " + abort.cause();
         return entry(
             is,
             Kind.CHANGED,
