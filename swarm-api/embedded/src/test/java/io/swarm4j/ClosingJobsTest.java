@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,7 @@ class ClosingJobsTest {
     "FAILS_AFTER_THE_SIGNAL, 2, COMPLETED",
     "SETS_A_RESULT_AFTER_THE_SIGNAL, 1, COMPLETED"
   })
+  @Tag("slow")
   void aTaskIsRepeatedOnlyIfTheStopSignalHasEndedIt(End end, int expected, JobRun.State state)
       throws Exception {
     try (Swarm swarm = open(end)) {

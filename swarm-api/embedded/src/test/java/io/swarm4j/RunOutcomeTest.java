@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,7 @@ class RunOutcomeTest {
     "job, CANCELLED, swallowsTheInterrupt, false",
     "scheduled, CANCELLED, swallowsTheInterrupt, false"
   })
+  @Tag("slow")
   void aStoppedRunIsRetriedUnlessItsCodeHasCompleted(
       String kind, JobRun.State state, String reaction, boolean completed) throws Exception {
     Workers.Builder builder =

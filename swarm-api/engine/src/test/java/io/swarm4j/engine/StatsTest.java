@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.Iterator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the container statistics of a task that runs on another node. */
 @Timeout(120)
+@Tag("slow")
 class StatsTest {
   private final ApiFixture fixture = new ApiFixture();
   private String path;

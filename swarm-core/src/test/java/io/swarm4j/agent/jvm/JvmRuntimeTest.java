@@ -46,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -214,6 +215,7 @@ class JvmRuntimeTest {
   }
 
   @Test
+  @Tag("slow")
   void codeThatIgnoresEverythingDoesNotHoldUpTheRuntime() throws Exception {
     CountDownLatch release = new CountDownLatch(1);
     Container container = start(task -> ignoringInterrupts(release));
