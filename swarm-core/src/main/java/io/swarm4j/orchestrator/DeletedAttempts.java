@@ -30,7 +30,10 @@ final class DeletedAttempts {
   private static final int LEVEL = 5;
 
   private static final RecordKind<Stored> RECORDS =
-      RecordKind.of("swarm4j.attempts", LEVEL, RecordFormat.of(Stored::encode, Stored::decode));
+      RecordKind.of(
+          StoredRecord.RESERVED + "attempts",
+          LEVEL,
+          RecordFormat.of(Stored::encode, Stored::decode));
   private static final int STORED_ENTRIES = 32;
 
   /** The attempts of one spec version, in the format of {@link Attempts#text}. */

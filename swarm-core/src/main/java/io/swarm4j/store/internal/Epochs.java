@@ -36,7 +36,7 @@ public final class Epochs {
    * the feature level of these records on, all nodes confirm a deletion.
    */
   public static final RecordKind<String> DELETIONS =
-      RecordKind.of("swarm4j.deletion.", 4, RecordFormat.TEXT);
+      RecordKind.of(StoredRecord.RESERVED + "deletion.", 4, RecordFormat.TEXT);
 
   private static final Logger LOG = LoggerFactory.getLogger(Epochs.class);
 

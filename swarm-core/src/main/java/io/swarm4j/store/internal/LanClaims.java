@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LanClaims {
   private static final RecordKind<Claim> RECORDS =
-      RecordKind.of("swarm4j.lan-claim", 10, RecordFormat.fields(" ", Claim::fields, Claim::parse));
+      RecordKind.of(
+          StoredRecord.RESERVED + "lan-claim",
+          10,
+          RecordFormat.fields(" ", Claim::fields, Claim::parse));
 
   /** The addresses that a task may still use on a node. */
   public record Claim(TaskId task, NodeId node, List<Ip> addresses) {

@@ -24,7 +24,10 @@ public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
   public static final int LEVEL = 10;
 
   private static final RecordKind<LostRevisions> RECORDS =
-      RecordKind.of("swarm4j.lost-revisions", LEVEL, RecordFormat.encoded(LostRevisions.class));
+      RecordKind.of(
+          StoredRecord.RESERVED + "lost-revisions",
+          LEVEL,
+          RecordFormat.encoded(LostRevisions.class));
   private static final String KEY = "all";
   static final RecordId ID = RECORDS.id(KEY);
   private static final LostRevisions NONE = new LostRevisions(List.of(), false);

@@ -1,6 +1,7 @@
 package io.swarm4j.store.internal;
 
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.StoredRecord;
 
 /**
  * The kinds of the records that serve as receipts. A receipt shows that a request has been applied,
@@ -11,10 +12,10 @@ public final class ReceiptKinds {
   private static final int LEVEL = 3;
 
   /** The kind of the receipts for requests with a user-supplied request id. */
-  public static final String OF_REQUESTS = "swarm4j.request";
+  public static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
 
   /** The kind of the receipts that are needed only while their API call is in progress. */
-  public static final String OF_WRITES = "swarm4j.write";
+  public static final String OF_WRITES = StoredRecord.RESERVED + "write";
 
   /** The receipts of {@link #OF_REQUESTS}, whose value is the fingerprint of a transaction. */
   public static final RecordKind<Payload> REQUESTS =

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * private static final RecordKind<Stops> STOPS =
- *     RecordKind.of("swarm4j.last-slots", 10, RecordFormat.encoded(Stops.class));
+ *     RecordKind.of(
+ *         StoredRecord.RESERVED + "last-slots", 10, RecordFormat.encoded(Stops.class));
  * }</pre>
  *
  * <p>{@code StoredRecordsTest} finds these constants, and requires pinned bytes and a row in {@code

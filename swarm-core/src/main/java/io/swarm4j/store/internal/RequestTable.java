@@ -24,7 +24,9 @@ public record RequestTable(PersistentMap<String, RequestQueue> queues, int count
 
   static final RecordKind<QueuedRequest> RECORDS =
       RecordKind.of(
-          "swarm4j.queue.", QueuedRequest.LEVEL, RecordFormat.encoded(QueuedRequest.class));
+          StoredRecord.RESERVED + "queue.",
+          QueuedRequest.LEVEL,
+          RecordFormat.encoded(QueuedRequest.class));
 
   /** Returns the requests of a scope. The read is not recorded for conflict detection. */
   public static RequestTable of(State state, String scope) {

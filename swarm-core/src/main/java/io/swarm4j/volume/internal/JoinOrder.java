@@ -1,6 +1,7 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.model.Node;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
@@ -20,7 +21,8 @@ import java.util.TreeSet;
  */
 public final class JoinOrder {
   private static final RecordKind<List<String>> MISDATED =
-      RecordKind.of("swarm4j.misdated-volumes", 7, RecordFormat.lines(line -> line));
+      RecordKind.of(
+          StoredRecord.RESERVED + "misdated-volumes", 7, RecordFormat.lines(line -> line));
 
   private JoinOrder() {}
 

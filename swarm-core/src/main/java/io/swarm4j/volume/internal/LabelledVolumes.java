@@ -5,6 +5,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FenceLabels;
@@ -30,12 +31,15 @@ import org.jspecify.annotations.Nullable;
 public final class LabelledVolumes {
   private static final RecordKind<List<String>> SHARED =
       RecordKind.of(
-              "swarm4j.shared-volumes", FormerTexts.TYPED_LEVEL, RecordFormat.lines(line -> line))
+              StoredRecord.RESERVED + "shared-volumes",
+              FormerTexts.TYPED_LEVEL,
+              RecordFormat.lines(line -> line))
           .fromAnyScope();
 
   /** The volumes that a node has last found to be shared. These records outlive the services. */
   private static final RecordKind<String> SHARED_NAMES =
-      RecordKind.of("swarm4j.shared-volume-name", VolumeCopies.LEVEL, RecordFormat.TEXT)
+      RecordKind.of(
+              StoredRecord.RESERVED + "shared-volume-name", VolumeCopies.LEVEL, RecordFormat.TEXT)
           .fromAnyScope();
 
   private LabelledVolumes() {}

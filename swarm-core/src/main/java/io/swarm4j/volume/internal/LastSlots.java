@@ -38,7 +38,10 @@ public final class LastSlots {
   private static final int LEVEL = 11;
   private static final SlotKey FIRST = new SlotKey.Numbered(1);
   private static final RecordKind<Stops> RECORDS =
-      RecordKind.of("swarm4j.last-slots", VolumeCopies.LEVEL, RecordFormat.encoded(Stops.class))
+      RecordKind.of(
+              StoredRecord.RESERVED + "last-slots",
+              VolumeCopies.LEVEL,
+              RecordFormat.encoded(Stops.class))
           .fromAnyScope();
 
   /** The content of a record, which has the latest stop of each service that mounts one volume. */

@@ -28,7 +28,10 @@ import java.util.stream.Stream;
  */
 public final class SingleWriters {
   private static final RecordKind<List<String>> USED =
-      RecordKind.of("swarm4j.single-writer", FenceLabels.LEVEL, RecordFormat.lines(line -> line));
+      RecordKind.of(
+          StoredRecord.RESERVED + "single-writer",
+          FenceLabels.LEVEL,
+          RecordFormat.lines(line -> line));
 
   private SingleWriters() {}
 

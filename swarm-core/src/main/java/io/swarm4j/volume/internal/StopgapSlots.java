@@ -5,6 +5,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.TaskWaits;
@@ -28,7 +29,9 @@ import java.util.stream.Stream;
 public final class StopgapSlots {
   private static final RecordKind<List<Integer>> RECORDS =
       RecordKind.of(
-              "swarm4j.stopgap-slots", VolumeCopies.LEVEL, RecordFormat.lines(Integer::valueOf))
+              StoredRecord.RESERVED + "stopgap-slots",
+              VolumeCopies.LEVEL,
+              RecordFormat.lines(Integer::valueOf))
           .fromAnyScope();
 
   private StopgapSlots() {}

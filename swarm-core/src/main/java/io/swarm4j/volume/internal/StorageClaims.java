@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class StorageClaims {
   private static final RecordKind<Claim> RECORDS =
       RecordKind.of(
-              "swarm4j.storage-claim",
+              StoredRecord.RESERVED + "storage-claim",
               FormerTexts.TYPED_LEVEL,
               RecordFormat.fields("\0", Claim::fields, Claim::parse))
           .fromAnyScope();

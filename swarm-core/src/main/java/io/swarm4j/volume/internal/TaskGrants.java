@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class TaskGrants {
   private static final RecordKind<Grant> RECORDS =
       RecordKind.of(
-              "swarm4j.task-grant",
+              StoredRecord.RESERVED + "task-grant",
               FormerTexts.TYPED_LEVEL,
               RecordFormat.fields("\n", Grant::fields, (task, fields) -> Grant.parse(fields)))
           .fromAnyScope();

@@ -5,6 +5,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.State;
@@ -55,7 +56,7 @@ public final class UnrecordedVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(UnrecordedVolumes.class);
   private static final RecordKind<List<Held>> RECORDS =
       RecordKind.of(
-          "swarm4j.unrecorded-volumes",
+          StoredRecord.RESERVED + "unrecorded-volumes",
           VolumeCatalog.LEVEL,
           RecordFormat.fields(
               "\n",

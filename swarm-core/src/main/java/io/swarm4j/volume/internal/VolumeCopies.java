@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeCopies {
   static final int LEVEL = LostRevisions.LEVEL;
   static final RecordKind<CopyFacts> RECORDS =
-      RecordKind.of("swarm4j.volume-copy", LEVEL, RecordFormat.encoded(CopyFacts.class))
+      RecordKind.of(
+              StoredRecord.RESERVED + "volume-copy", LEVEL, RecordFormat.encoded(CopyFacts.class))
           .fromAnyScope();
 
   private VolumeCopies() {}

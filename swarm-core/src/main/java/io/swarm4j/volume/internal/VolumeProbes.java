@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeProbes {
   static final RecordKind<Question> RECORDS =
       RecordKind.of(
-              "swarm4j.volume-probe", VolumeCopies.LEVEL, RecordFormat.encoded(Question.class))
+              StoredRecord.RESERVED + "volume-probe",
+              VolumeCopies.LEVEL,
+              RecordFormat.encoded(Question.class))
           .fromAnyScope();
 
   /**

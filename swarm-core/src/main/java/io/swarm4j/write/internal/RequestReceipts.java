@@ -71,7 +71,7 @@ public final class RequestReceipts {
   private static final Payload NO_CONTENT = new Payload(new byte[0]);
   private static final RecordKind<Long> HORIZON =
       RecordKind.of(
-          "swarm4j.horizon",
+          StoredRecord.RESERVED + "horizon",
           HORIZON_LEVEL,
           RecordFormat.of(
               revision -> new Payload(ByteBuffer.allocate(Long.BYTES).putLong(revision).array()),

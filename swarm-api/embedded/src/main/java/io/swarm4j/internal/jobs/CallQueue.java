@@ -67,7 +67,8 @@ public final class CallQueue implements Reconciler {
 
   private static final Logger LOG = LoggerFactory.getLogger(CallQueue.class);
   private static final RecordKind<Ticket> TICKETS =
-      RecordKind.of("swarm4j.call.", 5, RecordFormat.of(Ticket::encode, Ticket::decode));
+      RecordKind.of(
+          StoredRecord.RESERVED + "call.", 5, RecordFormat.of(Ticket::encode, Ticket::decode));
 
   private final Map<ServiceId, Set<RecordId>> queues = new LinkedHashMap<>();
 

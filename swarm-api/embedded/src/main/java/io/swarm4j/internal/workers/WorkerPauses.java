@@ -45,7 +45,7 @@ public final class WorkerPauses implements Reconciler {
 
   /** The time at which each worker was paused, or {@link #MAKE_UP}. */
   private static final RecordKind<String> PAUSES =
-      RecordKind.of("swarm4j.pause", LEVEL, RecordFormat.TEXT);
+      RecordKind.of(StoredRecord.RESERVED + "pause", LEVEL, RecordFormat.TEXT);
 
   /** Raises the swarm to {@link #LEVEL}, or explains why the operation is not possible yet. */
   public static void requireLevel(Transaction tx, String operation) {
