@@ -17,10 +17,11 @@ public record AbortedRelease(@Nullable String cause, boolean isRollingBack) {
 
   private static final String ABORTED = "release aborted";
   private static final String DUE_TO = " due to ";
+  private static final String ABORTED_DUE_TO = ABORTED + DUE_TO;
 
   /** Returns the status message of a release that a failure has aborted. */
   public static String dueTo(String cause) {
-    return ABORTED + DUE_TO + cause;
+    return ABORTED_DUE_TO + cause;
   }
 
   /** Returns the abort that a status reports, or null if it reports none. */
