@@ -175,6 +175,7 @@ class SharedVolumesTest {
   void aTaskReportsTheVolumesOfItsImageBelowItsMountsEvenIfTheImageIsGone() {
     String source = host.docker("create", "swarm4j/base", "true").strip();
     String image = host.docker("commit", "-c", "VOLUME /db/data /cache", source).strip();
+    host.docker("rm", source);
     ContainerSpec spec =
         ContainerSpec.of(image)
             .withCommand(List.of("sleep", "600"))
