@@ -163,7 +163,7 @@ public final class VolumeNotices {
                 new Notice(
                     Notice.Kind.UNPROTECTED_BIND_MOUNT,
                     "service " + service.qualifiedName(),
-                    "the policy requires does not protect the bind mount of "
+                    "the label swarm4j.moves.local-data=requires does not protect the bind mount of "
                         + mount.source()
                         + " at "
                         + mount.target()
