@@ -22,6 +22,7 @@ import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.HostNames;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.node.internal.MemberNode;
 import io.swarm4j.node.internal.Recovery;
 import io.swarm4j.node.internal.Rehearsal;
 import io.swarm4j.node.internal.config.AddressSelection;
@@ -664,7 +665,7 @@ public final class SwarmNodeBuilder {
         Closeables.startOrUndo(() -> new SwarmNode(settings, opened, seeds), opened::close);
     try {
       if (group != null) {
-        saveGroup(opened, group);
+        requireWorker(opened);
       }
       boolean recovered = Recovery.awaitsTakeOver(opened);
       if (members != null && !rehearses) {
@@ -675,6 +676,10 @@ public final class SwarmNodeBuilder {
         if (!node.isMember()) {
           node.warmUp();
         }
+      }
+      MemberNode member = node.member();
+      if (group != null && member != null) {
+        member.follow(group);
       }
       if (recovered && node.isMember()) {
         node.takeOver();
@@ -721,13 +726,12 @@ public final class SwarmNodeBuilder {
     }
   }
 
-  private void saveGroup(NodeDirectory opened, String chosen) {
+  private void requireWorker(NodeDirectory opened) {
     if (!opened.hasMembership() || opened.hasLogEntries()) {
       throw new ConflictException(
           directory
               + " does not belong to a worker, and only a worker can follow another Raft group; omit the group, and let a manager join with an empty data directory");
     }
-    opened.saveGroup(chosen);
   }
 
   private void checkMembership() {
@@ -878,8 +882,10 @@ public final class SwarmNodeBuilder {
 
   /**
    * Makes a worker change to another Raft group of its swarm when it starts. By default, a worker
-   * follows a restored or recovered swarm only after its own group has shown no leader for 30 s.
-   * {@link #start} throws a {@link ConflictException} if the node is not a worker.
+   * follows a restored or recovered swarm only after its own group has shown no leader for 30 s. If
+   * the worker finds no leader of the named group within 30 s, it logs a warning and stays. Use
+   * {@link #managers} for an address that the worker does not know yet. {@link #start} throws a
+   * {@link ConflictException} if the node is not a worker.
    *
    * @param id the group's id, which the worker's log and the doctor name
    * @return this builder

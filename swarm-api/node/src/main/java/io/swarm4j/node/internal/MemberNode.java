@@ -247,7 +247,8 @@ public final class MemberNode implements AutoCloseable {
               new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
       known.locateLocalFollower(this::localFollower);
       remote = new RemoteManagers(client, known, chance, this::handle);
-      String stored = identity().role() == NodeRole.WORKER ? StoredGroup.read(directory) : null;
+      String stored =
+          identity().role() == NodeRole.WORKER ? StoredGroup.read(directory, known) : null;
       workerGroup = new WorkerGroup(stored, known, agentLoop, new GroupAccess());
       remote.reportTo(workerGroup);
       client.requireAsWorker(workerGroup::requiredFor);
@@ -317,6 +318,11 @@ public final class MemberNode implements AutoCloseable {
       Closeables.undoAfter(failed, untilAssembled::close, resources::close);
       throw failed;
     }
+  }
+
+  /** Makes this worker change to a Raft group that an operator has named. */
+  public void follow(String group) {
+    workerGroup.request(group);
   }
 
   /** Adds addresses at which to look for a manager when the known managers do not respond. */
@@ -678,7 +684,7 @@ public final class MemberNode implements AutoCloseable {
   private void reportToLeader() {
     endDrain();
     ManagerPart part = manager();
-    if (part != null) {
+    if (part != null && !Rehearsal.isOf(settings)) {
       supervisor.announceUntilAccepted(part);
     }
   }
@@ -1071,7 +1077,12 @@ public final class MemberNode implements AutoCloseable {
 
     @Override
     public void store(@Nullable String group) {
-      roles.execute(() -> StoredGroup.write(directory, group));
+      roles.execute(() -> StoredGroup.write(directory, group, known));
+    }
+
+    @Override
+    public void reconnect() {
+      agent.disconnect();
     }
   }
 

@@ -542,7 +542,7 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns the Raft group whose leader has last accepted this node.
+   * Returns the text that names the Raft group whose leader has last accepted this node.
    *
    * @throws IOException if no group is stored, or its file is unreadable
    */

@@ -112,6 +112,16 @@ public final class KnownManagers {
     former = List.copyOf(addresses);
   }
 
+  /** Returns the managers of the Raft group that this node has left. */
+  public synchronized List<String> former() {
+    return former;
+  }
+
+  /** Sets the addresses that {@link #former} has returned in an earlier process. */
+  public synchronized void restoreFormer(List<String> stored) {
+    former = List.copyOf(stored);
+  }
+
   /**
    * Adds a fallback address for connecting to a manager. The manager itself has reported this
    * address. The address is discarded as soon as a leader accepts this node's connection.

@@ -49,6 +49,9 @@ public final class WorkerGroup {
 
     boolean hasSession();
 
+    /** Ends the worker's session, so that it opens another. */
+    void reconnect();
+
     /** Stores the worker's group, or removes it if it is null. The method must not block. */
     void store(@Nullable String group);
   }
@@ -62,6 +65,10 @@ public final class WorkerGroup {
   private volatile MonotonicTime ledAt;
   private @Nullable String own;
   private @Nullable Conflict conflict;
+
+  /** The group that an operator has named, until its leader has accepted the worker. */
+  private @Nullable String requested;
+
   private boolean acceptsOthers;
   private boolean asking;
 
@@ -83,6 +90,35 @@ public final class WorkerGroup {
     return acceptsOthers && method == NodeProtocol.SESSION ? null : own;
   }
 
+  /**
+   * Changes to a group as soon as one of its managers names a leader. The worker searches for 30 s,
+   * and keeps working for its own group meanwhile, so that a wrong id does no harm.
+   */
+  public synchronized void request(String group) {
+    if (!group.equals(own)) {
+      requested = group;
+      loop.schedule(PATIENCE, this::giveUpRequest);
+      beginToAsk();
+    }
+  }
+
+  private synchronized void giveUpRequest() {
+    if (requested != null && !requested.equals(own)) {
+      LOG.warn(
+          "this worker stays in its Raft group, because none of the managers {} has a leader in the group {}; check that id, and name a manager of that group with --join or SwarmNodeBuilder.managers",
+          known.candidates(),
+          requested);
+    }
+    requested = null;
+  }
+
+  private void beginToAsk() {
+    if (!asking) {
+      asking = true;
+      loop.execute(this::askAll);
+    }
+  }
+
   /** Records a message from the leader that has accepted the worker. */
   void leaderSeen() {
     ledAt = MonotonicTime.now(loop);
@@ -91,12 +127,18 @@ public final class WorkerGroup {
   /** Adopts the group of a leader that has accepted the worker's connection. */
   synchronized void acceptedBy(@Nullable String group) {
     acceptsOthers = false;
-    if (Objects.equals(group, own)) {
-      return;
+    if (!Objects.equals(group, own)) {
+      changeTo(group);
     }
+    if (Objects.equals(group, requested)) {
+      requested = null;
+    }
+  }
+
+  private void changeTo(@Nullable String group) {
     if (own != null && group != null) {
       LOG.warn(
-          "this node leaves the Raft group {}, which has no leader, and follows the restored or recovered swarm in the group {}",
+          "this node leaves the Raft group {}, and follows the swarm with the same id in the group {}",
           own,
           group);
       known.keepAsFallbacks();
@@ -113,10 +155,7 @@ public final class WorkerGroup {
     if (isNew) {
       conflict().ifPresent(found -> LOG.warn("{}", found));
     }
-    if (!asking) {
-      asking = true;
-      loop.execute(this::askAll);
-    }
+    beginToAsk();
   }
 
   /** Returns a finding if the worker has recently met a manager of another group. */
@@ -137,15 +176,14 @@ public final class WorkerGroup {
   }
 
   private synchronized void askAll() {
-    Conflict last = conflict;
-    if (last == null || conflict().isEmpty() || node.hasSession()) {
+    if (requested == null && (conflict().isEmpty() || node.hasSession())) {
       asking = false;
       acceptsOthers = false;
       return;
     }
     MonotonicTime began = MonotonicTime.now(loop);
     Map<HostPort, CompletableFuture<Leadership>> answers = new LinkedHashMap<>();
-    Stream.concat(known.candidates().stream(), Stream.of(last.manager()))
+    Stream.concat(known.candidates().stream(), Stream.ofNullable(conflict).map(Conflict::manager))
         .distinct()
         .forEach(manager -> answers.put(manager, node.ask(manager).toCompletableFuture()));
     var unused =
@@ -156,7 +194,7 @@ public final class WorkerGroup {
   private synchronized void decide(
       Map<HostPort, CompletableFuture<Leadership>> answers, MonotonicTime began) {
     loop.schedule(PAUSE, this::askAll);
-    if (conflict == null) {
+    if (conflict == null && requested == null) {
       return; // The worker has changed groups in the meantime.
     }
     MonotonicTime now = MonotonicTime.now(loop);
@@ -166,7 +204,15 @@ public final class WorkerGroup {
         continue;
       }
       Leadership answer = each.getValue().join();
-      if (!answer.group().equals(own)) {
+      if (answer.group().equals(requested)
+          && !answer.group().equals(own)
+          && answer.leader() != null) {
+        changeTo(requested);
+        ledAt = now;
+        known.leads(answer.leader());
+        node.reconnect();
+        return;
+      } else if (own != null && !answer.group().equals(own)) {
         conflict = new Conflict(each.getKey(), answer.group(), now);
         otherLeader = answer.leader() != null ? answer.leader() : otherLeader;
       } else if (answer.leader() != null) {

@@ -39,6 +39,11 @@ class WorkerGroupTest implements WorkerGroup.Node {
   }
 
   @Override
+  public void reconnect() {
+    hasSession = false;
+  }
+
+  @Override
   public void store(String changed) {
     stored = changed;
   }
@@ -119,6 +124,31 @@ class WorkerGroupTest implements WorkerGroup.Node {
     meetCopy();
     hasSession = true;
     assertThat(acceptsOthersAfter(31)).isFalse();
+    assertThat(group.conflict()).isEmpty();
+  }
+
+  @Test
+  void aWorkerChangesAtOnceToAGroupThatAnOperatorNames() {
+    hasSession = true;
+    answer(FIRST, "own", FIRST);
+    answer(COPY, "copy", COPY);
+    group.request("copy");
+    time.settle();
+
+    assertThat(group.requiredFor(NodeProtocol.SESSION)).isEqualTo("copy");
+    assertThat(hasSession).isFalse();
+    assertThat(known.former()).contains(FIRST);
+  }
+
+  @Test
+  void aRequestForAnUnknownGroupLeavesTheWorkerInItsSession() {
+    hasSession = true;
+    answer(FIRST, "own", FIRST);
+    group.request("mistyped");
+
+    assertThat(acceptsOthersAfter(60)).isFalse();
+    assertThat(hasSession).isTrue();
+    assertThat(stored).isEqualTo("own");
     assertThat(group.conflict()).isEmpty();
   }
 
