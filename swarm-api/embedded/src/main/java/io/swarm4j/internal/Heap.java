@@ -40,6 +40,12 @@ public interface Heap {
   /** Returns the size of the space for long-lived objects in bytes. */
   long capacity();
 
+  /**
+   * Returns the size of the space that only young objects can use, in bytes. The serial and the
+   * parallel collector have such a space, and collect it alone for as long as its survivors fit.
+   */
+  long youngBytes();
+
   /** Returns the bytes of the whole heap that long-lived objects do not occupy. */
   long freeBytes();
 

@@ -72,6 +72,11 @@ record JvmHeap(boolean appearsEmpty) implements Heap {
   }
 
   @Override
+  public long youngBytes() {
+    return Math.max(0, MAX_BYTES - capacity());
+  }
+
+  @Override
   public long freeBytes() {
     return MAX_BYTES - Beans.TENURED.stream().mapToLong(pool -> pool.getUsage().getUsed()).sum();
   }

@@ -4,6 +4,7 @@ package io.swarm4j.internal;
 public final class ScriptedHeap implements Heap {
   public double live;
   public boolean claimed;
+  public long youngBytes;
   private double garbage;
   private double afterCollection;
   private int collections;
@@ -37,6 +38,11 @@ public final class ScriptedHeap implements Heap {
   @Override
   public long capacity() {
     return 1000 << 20;
+  }
+
+  @Override
+  public long youngBytes() {
+    return youngBytes;
   }
 
   @Override

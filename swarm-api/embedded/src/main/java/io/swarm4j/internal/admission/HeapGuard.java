@@ -29,9 +29,17 @@ final class HeapGuard {
 
   /**
    * The result from which a collection counts until the next one. Further growth would not be safe,
-   * and a heap that is so full is collected again after little allocation.
+   * and a heap that is so full is collected again after little growth.
    */
   private static final double EXHAUSTED = 0.97;
+
+  /**
+   * Divides the young generation into the reserve by which the state may exceed its limit once the
+   * validity has ended. A collector with a fixed young generation collects an exhausted old one
+   * only when more objects survive than still fit there. Without the reserve, the refusals would
+   * prevent the collection that could end them.
+   */
+  private static final int YOUNG_BYTES_PER_RESERVE = 8;
 
   /**
    * The number of bytes by which the swarm's state may still grow while the heap is full. This
@@ -102,7 +110,8 @@ final class HeapGuard {
       if (limit.bytes < 0) {
         limit.bytes = grown - added + ALLOWANCE;
       }
-      if (grown > limit.bytes) {
+      long reserve = isRecent() ? 0 : heap.youngBytes() / YOUNG_BYTES_PER_RESERVE;
+      if (grown > limit.bytes + reserve) {
         throw full();
       }
     }

@@ -81,6 +81,34 @@ class HeapGuardTest {
   }
 
   @Test
+  void stateGrowsUntilACollectionCanShowThatAnExhaustedOldGenerationIsGarbage() {
+    heap.youngBytes = HEAP / 3;
+    collectDuringGrowth(0.98);
+    assertThat(grows("", LARGE)).isFalse();
+
+    heap.dropAllBut(0.1);
+    time.advance(Duration.ofSeconds(11));
+    assertThat(grows("", 3 * LARGE)).isTrue();
+
+    heap.collectNaturally();
+    assertThat(grows("", 10 * LARGE)).isTrue();
+  }
+
+  @Test
+  void reserveInTheYoungGenerationIsGrantedOnlyOnce() {
+    heap.youngBytes = HEAP / 3;
+    collectDuringGrowth(0.98);
+    assertThat(grows("", LARGE)).isFalse();
+    time.advance(Duration.ofSeconds(11));
+    assertThat(grows("", 4 * LARGE)).isTrue();
+
+    heap.collectNaturally();
+    assertThat(grows("", LARGE)).isFalse();
+    time.advance(Duration.ofHours(1));
+    assertThat(grows("", LARGE)).isFalse();
+  }
+
+  @Test
   void removedObjectsMakeRoomWithoutACollection() {
     collectDuringGrowth(0.98);
     assertThat(grows("", LARGE)).isFalse();
