@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
             + " job. It kills, pauses, disconnects and upgrades the processes, discards or"
             + " copies their disks, and restarts them at each other's addresses. It cuts their"
             + " power, tears their logs, resizes the cluster and restores a backup on one member."
+            + " It lets a worker node meet such a restored copy."
             + " It fills and freezes their disks, closes their ports and limits their CPU time."
             + " During a fault it also drains or removes a member, changes a"
             + " clock or a setting, or takes or restores a backup. Checks that no singleton or shard runs"

@@ -61,6 +61,7 @@ final class ClusterRun implements AutoCloseable {
     MISSED_GROWTH,
     BACKUP_WITHOUT_MAJORITY,
     MISTAKEN_RESTORE,
+    RIVAL_FOR_A_WORKER,
     FULL_DISK,
     HANGING_DISK,
     ONE_WAY_PARTITION,
@@ -125,8 +126,9 @@ final class ClusterRun implements AutoCloseable {
       kinds.removeAll(
           List.of(Kind.POWER_FAILURE, Kind.TORN_TAILS, Kind.FULL_DISK, Kind.HANGING_DISK));
     }
-    if (!Switchboard.hasFirewall() && kinds.remove(Kind.ONE_WAY_PARTITION)) {
-      log.accept("skipping one-way partitions, because they need nftables");
+    if (!Switchboard.hasFirewall()
+        && kinds.removeAll(List.of(Kind.ONE_WAY_PARTITION, Kind.RIVAL_FOR_A_WORKER))) {
+      log.accept("skipping one-way partitions and rivals for a worker, because they need nftables");
     }
     if (!CpuQuota.isPossible() && kinds.remove(Kind.CPU_QUOTA)) {
       log.accept("skipping CPU quotas, because they need root and control groups");
@@ -210,6 +212,9 @@ final class ClusterRun implements AutoCloseable {
           case MISSED_GROWTH -> Objects.requireNonNull(recovery).resizeWithout(member);
           case BACKUP_WITHOUT_MAJORITY -> Objects.requireNonNull(recovery).backUpAlone(member);
           case MISTAKEN_RESTORE -> Objects.requireNonNull(recovery).restoreOn(member);
+          case RIVAL_FOR_A_WORKER ->
+              new WorkerFaults(cluster, size, Objects.requireNonNull(network), directory)
+                  .offerRivalAt(member);
           case FULL_DISK -> broken.fillDisk(member, Objects.requireNonNull(disks));
           case HANGING_DISK -> broken.hangDisk(member, Objects.requireNonNull(disks));
           case ONE_WAY_PARTITION -> broken.closePorts(member, Objects.requireNonNull(network));

@@ -6,6 +6,8 @@ import io.swarm4j.Records;
 import io.swarm4j.Workers;
 import io.swarm4j.examples.harness.CommandLoop;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
@@ -149,6 +151,22 @@ final class MemberProgram {
     }
   }
 
+  private static void deployOnWorker(SwarmNode node, String service) {
+    node.swarm()
+        .services()
+        .apply(
+            ServiceSpec.of(service, WorkerProgram.IMAGE)
+                .withConstraint("node.hostname==" + WorkerProgram.NAME));
+  }
+
+  private static void undeploy(SwarmNode node, String service) {
+    try {
+      node.swarm().services().remove(service);
+    } catch (NotFoundException removed) {
+      // An earlier attempt has removed the service, although its answer was lost.
+    }
+  }
+
   private static String done(Runnable order) {
     order.run();
     return "";
@@ -177,6 +195,9 @@ final class MemberProgram {
                 .filter(each -> each.manager() != null && each.manager().leader())
                 .map(Node::hostname)
                 .collect(Collectors.joining(","));
+        case "token" -> node.joinToken(Node.NodeRole.WORKER);
+        case "deploy" -> done(() -> deployOnWorker(node, words[1]));
+        case "undeploy" -> done(() -> undeploy(node, words[1]));
         case "backup" -> node.backup(Path.of(words[1]));
         case "clock" -> done(() -> time.setSkew(Duration.parse(words[1])));
         case "availability" ->

@@ -103,6 +103,15 @@ final class Switchboard implements AutoCloseable {
             + " drop");
   }
 
+  /** Breaks and refuses the connections from a machine to some others, until {@link #openPorts}. */
+  void refuseCalls(int number, List<Integer> callees) throws IOException, InterruptedException {
+    nft(
+        number,
+        "add table ip faults; add chain ip faults out { type filter hook output priority 0; }; add rule ip faults out ip daddr { "
+            + String.join(", ", callees.stream().map(this::address).toList())
+            + " } tcp dport 2377 reject with tcp reset");
+  }
+
   void openPorts(int number) throws IOException, InterruptedException {
     nft(number, "delete table ip faults");
   }
