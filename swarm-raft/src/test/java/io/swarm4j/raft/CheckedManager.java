@@ -34,7 +34,12 @@ final class CheckedManager implements Log.Replica {
   private static final AtomicLong NUMBERS = new AtomicLong();
 
   final RaftLog log;
+  final WriteCache cache;
   final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  /** Completes when a stop or a crash has determined {@link #directory}. */
+  final CompletableFuture<Void> directoryReady = new CompletableFuture<>();
+
   volatile boolean keysAvailable = true;
 
   private final RaftOptions options;
@@ -43,6 +48,7 @@ final class CheckedManager implements Log.Replica {
   private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicInteger stepsToCrash = new AtomicInteger();
   private volatile CompletableFuture<Void> loading = CompletableFuture.completedFuture(null);
+  private volatile String fatalOperation;
   private volatile Path directory;
   private volatile View state = View.EMPTY;
   private volatile long leadingTerm;
@@ -55,6 +61,7 @@ final class CheckedManager implements Log.Replica {
     this.history = history;
     this.links = links;
     this.directory = options.directory();
+    this.cache = new WriteCache(options.id());
     this.log = new RaftLog(options.withMissingKeys(this::fetchKeys));
   }
 
@@ -131,12 +138,19 @@ final class CheckedManager implements Log.Replica {
   }
 
   void crashAfter(int steps) {
+    fatalOperation = null;
     stepsToCrash.set(steps);
+  }
+
+  /** Crashes the manager after the next file operation whose description contains the text. */
+  void crashAt(String operation) {
+    fatalOperation = operation;
   }
 
   void endFaults() {
     stepsToCrash.set(0);
     keysAvailable = true;
+    cache.speedUp();
     loading.complete(null);
   }
 
@@ -146,6 +160,10 @@ final class CheckedManager implements Log.Replica {
       if (operation.contains("Files.move")
           && operation.endsWith(File.separator + LogFiles.SNAPSHOTS)) {
         history.count(Count.INSTALLED_SNAPSHOTS);
+      }
+      String fatal = fatalOperation;
+      if (fatal != null && operation.contains(fatal)) {
+        stop(true);
       }
       step();
     }
@@ -158,7 +176,8 @@ final class CheckedManager implements Log.Replica {
   }
 
   /**
-   * Begins to close the manager. After a crash, nothing that the manager still does has an effect.
+   * Begins to close the manager. A crash loses the unsynced entries, and nothing that the manager
+   * still does has an effect.
    */
   void stop(boolean crash) {
     if (stopped.getAndSet(true)) {
@@ -168,13 +187,18 @@ final class CheckedManager implements Log.Replica {
       links.unplug(id());
       boolean interrupted = Thread.interrupted();
       directory = directory.resolveSibling(id() + "-" + NUMBERS.incrementAndGet());
-      FileSteps.copyAsAfterCrash(options.directory(), directory);
+      if (cache.copyAsAfterPowerFailure(
+          options.directory(), directory, state.revision() % 2 == 1)) {
+        history.count(Count.CRASHES_WITH_LOST_WRITES);
+      }
       history.count(Count.CRASHES);
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
     }
+    directoryReady.complete(null);
     loading.complete(null);
+    cache.close();
     closed.completeAsync(
         () -> {
           log.close();

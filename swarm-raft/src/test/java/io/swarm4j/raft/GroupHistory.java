@@ -15,6 +15,7 @@ final class GroupHistory {
     ELECTIONS,
     INSTALLED_SNAPSHOTS,
     CRASHES,
+    CRASHES_WITH_LOST_WRITES,
     KEY_ROTATIONS,
     VOTER_CHANGES
   }

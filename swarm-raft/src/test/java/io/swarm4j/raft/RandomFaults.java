@@ -44,6 +44,7 @@ final class RandomFaults {
   private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration MOVE = Duration.ofMillis(1500);
   private static final Duration BRIEF = Duration.ofMillis(400);
+  private static final Duration SLOW_SYNC = Duration.ofMillis(200);
 
   /** A manager that compacts rarely keeps entries which the others have replaced by a snapshot. */
   private static final List<Integer> SNAPSHOT_BYTES = List.of(600, 600, 2000, 100_000, 100_000);
@@ -126,13 +127,14 @@ final class RandomFaults {
 
   private void move() throws Exception {
     try {
-      switch (random.nextInt(12)) {
+      switch (random.nextInt(13)) {
         case 0, 1, 2, 3, 4, 5 -> changeLinks();
         case 6 -> stop(any(managers.values()));
         case 7 -> disturb(any(managers.values()));
         case 8 -> restartStopped();
         case 9 -> rotateKeys();
         case 10 -> changeVoters();
+        case 11 -> cutPowerOfAll();
         default -> transferLeadership(any(managers.values()));
       }
       any(managers.values()).read();
@@ -203,6 +205,17 @@ final class RandomFaults {
     manager.write(false);
     manager.stop(crash);
     write(random.nextInt(8));
+  }
+
+  /** Crashes all managers while their slow disks are syncing further writes. */
+  private void cutPowerOfAll() throws Exception {
+    note("power failure");
+    managers.values().forEach(manager -> manager.cache.slowDown(SLOW_SYNC));
+    write(1 + random.nextInt(3));
+    leader().ifPresent(leader -> leader.write(false));
+    LockSupport.parkNanos(random.nextLong(SLOW_SYNC.toNanos()));
+    managers.values().forEach(manager -> manager.stop(true));
+    restartStopped();
   }
 
   private void disturb(CheckedManager manager) {
@@ -420,6 +433,7 @@ final class RandomFaults {
       if (!isPortTaken(failed)) {
         throw new AssertionError(id + " does not start: " + failed.getMessage(), failed);
       }
+      manager.cache.close();
       start(id, folder, founders);
     }
   }
