@@ -9,6 +9,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -76,6 +77,15 @@ public record ScriptedLeader(RaftServer.Division follower, long term) {
                         .setData(ByteString.copyFrom(content))
                         .setFileDigest(ByteString.copyFrom(MD5FileUtil.newMD5().digest(content)))
                         .setDone(true)))
+        .build();
+  }
+
+  /** Returns the request of a candidate for this term, whose log ends with the given entry. */
+  public RequestVoteRequestProto candidacy(String candidate, TermIndex last) {
+    return RequestVoteRequestProto.newBuilder()
+        .setServerRequest(header().toBuilder().setRequestorId(ByteString.copyFromUtf8(candidate)))
+        .setCandidateTerm(term)
+        .setCandidateLastEntry(last.toProto())
         .build();
   }
 
