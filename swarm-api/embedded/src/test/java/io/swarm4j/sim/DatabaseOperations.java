@@ -130,6 +130,25 @@ final class DatabaseOperations implements AutoCloseable {
             scope.services().update(name, spec -> spec.withLabel(ConfirmedRows.POLICY, "prefers")));
     pass(60);
     requireRunning(all);
+    if (hasPartitions) {
+      returnToSeparatedNode(any(WORKERS));
+    }
+  }
+
+  /**
+   * Separates a node until its tasks have moved away, and then forces them back. The node reports
+   * the end of a slot's former task together with the start of the newest one.
+   */
+  private void returnToSeparatedNode(String node) {
+    cluster.note(node + " is separated from the manager, and then is the only active node");
+    cluster.network().partition(List.of(node), List.of("m1"));
+    pass(50);
+    WORKERS.stream()
+        .filter(other -> !other.equals(node))
+        .forEach(other -> sim.swarm().nodes().availability(other, Node.Availability.DRAIN));
+    pass(10);
+    cluster.network().heal();
+    pass(60);
   }
 
   private void step(int number) {
