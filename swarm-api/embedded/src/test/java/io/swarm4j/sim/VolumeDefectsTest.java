@@ -1,0 +1,111 @@
+package io.swarm4j.sim;
+
+import static io.swarm4j.testing.PlantedDefect.named;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.testing.DefectSearch;
+import io.swarm4j.testing.PlantedDefect;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Shows that the checker of {@link ConfirmedRowsTest} finds defects in the code of local volumes.
+ * The commit in a defect's name is the fix that the defect reverses.
+ */
+class VolumeDefectsTest {
+  private static final String CONDITIONS = "volume.internal.StartConditions";
+  private static final String RECOVERY = "volume.internal.VolumeRecovery";
+
+  private static final List<PlantedDefect> DEFECTS =
+      List.of(
+          named("a task starts on a missing volume (169337154)", 1)
+              .edit(
+                  "agent.VolumeGate",
+                  "if (needs.required() && (missing || ledger().isReplacedFor(volume, slot())))",
+                  "if (false)"),
+          named("a task starts apart from one of its volumes (169337154)", 4)
+              .edit(CONDITIONS, "hold = hold(state, task, name);", ""),
+          named("a restore ignores what nodes remember (169337154)", 1)
+              .edit(RECOVERY, "if (gap.contains(manifest.revision()))", "if (false)"),
+          named("a new service writes beside a removed one (169337154)", 1)
+              .edit(
+                  CONDITIONS,
+                  ": hasLeft(state, other, name)",
+                  ": job && hasLeft(state, other, name)"),
+          named("a task writes beside its slot's former task (d3710caf4)", 8)
+              .edit(CONDITIONS, "? succeeds(task, other)", "? false"),
+          named("a writer that the leader does not know is killed (eb0f7d099)", 1)
+              .edit("agent.Agent", "run.graceWithin(MAX_WAIT_FOR_WRITER)", "Duration.ZERO"),
+          named("a service resumes in an outdated slot (884ede4a5)", 28)
+              .edit("volume.internal.LastSlots", ": List.copyOf(stop.slots())", ": List.of()"),
+          named("a job writes beside a stopping service (884ede4a5)", 21)
+              .edit(
+                  CONDITIONS,
+                  "(job || !hasRunOn(state, task, name))",
+                  "!hasRunOn(state, task, name)"),
+          named("a start without data is not recorded (38e22aa7c)", 38)
+              .edit("orchestrator.VolumeKeeper", "&& !isSuperseded(tx, task, started)", ""),
+          named("only one of two diverged copies is doubted (567f7fb7a)", 399)
+              .edit(RECOVERY, "diverged.add(slot);", ""),
+          named("a task gets a home before the nodes report after a restore (dc1e3b5ed)", 1785)
+              .edit(RECOVERY, "DataPolicies.isRequired(state, task) ||", "")
+              .edit(
+                  CONDITIONS,
+                  "name -> hold(state, task, name) != null",
+                  "name -> SlotData.of(state, name, true).obstacle(state, task.nodeId()) != null"),
+          named("a late report moves a recovered claim back (dc1e3b5ed)", 897)
+              .edit(
+                  "volume.internal.VolumeClaims",
+                  "occasion == Occasion.RESUMED || task.state().isTerminal())",
+                  "occasion == Occasion.RESUMED)"));
+
+  /** Runs {@link DatabaseOperations} without and with the database's neighbors. */
+  public static final class Rows implements DefectSearch.Checker {
+    @Override
+    public List<String> check(int seed, Path folder) {
+      List<String> violations = new ArrayList<>();
+      for (boolean withNeighbors : List.of(false, true)) {
+        try (DatabaseOperations operations = new DatabaseOperations(seed, 1, withNeighbors)) {
+          try {
+            operations.run();
+          } catch (InvariantViolation violation) {
+            violations.add(violation.toString());
+          }
+          operations.rows.flaws.forEach((flaw, what) -> violations.add(flaw + ": " + what));
+        }
+      }
+      return violations;
+    }
+  }
+
+  static List<PlantedDefect> defects() {
+    return DefectSearch.selected(DEFECTS);
+  }
+
+  @Test
+  void eachDefectStillAppliesToTheSources() throws IOException {
+    for (PlantedDefect defect : DEFECTS) {
+      assertThat(defect.editedSources()).isNotEmpty();
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("defects")
+  @Tag("slow")
+  @Tag("defects")
+  @Timeout(3600)
+  void checkerFindsTheDefectAndPassesWithoutIt(
+      PlantedDefect defect, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+      throws Exception {
+    DefectSearch.assertFinds(new Rows(), defect, folder);
+  }
+}
