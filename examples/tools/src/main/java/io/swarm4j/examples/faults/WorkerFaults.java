@@ -52,7 +52,7 @@ final class WorkerFaults {
         cluster.requireNotes(asked);
         network.refuseCalls(MACHINE, others);
         Thread.sleep(OUTAGE.toMillis());
-        met = worker.require("warnings").contains("second swarm");
+        met = worker.require("troubles").contains("second swarm");
         network.openPorts(MACHINE);
         requireNoStartOfRival(worker, starts);
         cluster.awaitAnswer(asked, "undeploy after");

@@ -55,7 +55,7 @@ final class WorkerProgram {
       case "join" -> node.join(words[1], words[2]).toString();
       case "started" -> String.join(" ", started);
       case "running" -> String.join(" ", running);
-      case "warnings" -> String.join("; ", node.warnings());
+      case "troubles" -> String.join("; ", node.troubles());
       default -> throw new IllegalArgumentException("unknown command " + words[0]);
     };
   }
