@@ -20,21 +20,15 @@ import javax.tools.ToolProvider;
  * DefectSearch} shows that a checker finds it.
  *
  * <pre>{@code
- * PlantedDefect.named("a vote is not stored", 1)
- *     .edit("raft.internal.ratis.VoteFile", "next.getVotedFor().toString()", "\"\"");
+ * PlantedDefect.named("a torn entry prevents the start", 9)
+ *     .edit("raft.OpenSegment", "&& !segment.isInterruptedWrite()", "");
  * }</pre>
  *
  * @param likelySeed the seed that is tried first, because it has found the defect before
  */
 public record PlantedDefect(String name, int likelySeed, List<Edit> edits) {
   private static final List<String> MODULES =
-      List.of(
-          "swarm-core",
-          "swarm-raft",
-          "swarm-scheduler",
-          "swarm-api/embedded",
-          "swarm-api/node",
-          "swarm-api/engine");
+      List.of("swarm-core", "swarm-raft", "swarm-scheduler", "swarm-api/embedded");
 
   /** The replacement of one passage in a class, whose name is relative to {@code io.swarm4j}. */
   public record Edit(String type, String original, String replacement) {}

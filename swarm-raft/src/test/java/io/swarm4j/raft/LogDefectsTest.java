@@ -51,21 +51,24 @@ class LogDefectsTest {
           named("a truncation drops the voters of its request (ff7fdeabf)", 1)
               .edit(
                   APPENDS, "awaitBriefly(server.appendEntriesAsync(prefix(request, i + 1)));", ""),
-          named("a repeated entry drops the later voters (ff7fdeabf)", 1)
+          named("a repeated entry drops the later voters (ff7fdeabf)", 2)
               .edit(APPENDS, "member.getRaftConf().getLogEntryIndex() > last.getIndex()", "false"),
           named("a repeated entry is acknowledged before its sync", 1)
               .edit(
                   "raft.internal.ratis.DurableReplies",
                   "reply.getMatchIndex() >= firstUnsynced(member)",
                   "false"),
-          named("a vote is not stored", 1)
-              .edit("raft.internal.ratis.VoteFile", "next.getVotedFor().toString()", "\"\""),
-          named("a torn entry prevents the start", 1)
+          named("a vote is stored with the former term", 1)
+              .edit(
+                  "raft.internal.ratis.VoteFile",
+                  "write(file, next.getTerm(),",
+                  "write(file, stored.getTerm(),"),
+          named("a torn entry prevents the start", 9)
               .edit("raft.OpenSegment", "&& !segment.isInterruptedWrite()", ""));
 
   private static final List<PlantedDefect> OF_A_GROUP =
       List.of(
-          named("writes are confirmed before their sync", 1)
+          named("writes are confirmed before their sync", 2)
               .edit(
                   "raft.RatisSettings",
                   "RaftServerConfigKeys.Log.setPurgeGap(properties, 1);",

@@ -352,10 +352,10 @@ final class RandomLeaders {
   /** Lets two candidates of one term ask for the follower's vote, with a crash in between. */
   private void requestVotes(Random details) throws IOException {
     long term = ++highestTerm;
+    List<Entry> log = details.nextInt(3) == 0 && !promised.isEmpty() ? promised : newest().log;
+    int missing = details.nextBoolean() ? 0 : details.nextInt(4);
+    TermIndex last = log.get(Math.max(0, log.size() - 1 - missing)).at();
     for (String candidate : List.of("a", "c")) {
-      List<Entry> log =
-          leaders.get(leaders.size() - 1 - details.nextInt(Math.min(2, leaders.size()))).log;
-      TermIndex last = log.get(Math.max(0, log.size() - 1 - details.nextInt(4))).at();
       moves.add(candidate + " stands in term " + term + " with " + last);
       var request = new ScriptedLeader(member, term).candidacy(candidate, last);
       if (member.getRaftServer().requestVote(request).getServerReply().getSuccess()) {
