@@ -391,6 +391,14 @@ final class RandomLeaders {
   private void verify() {
     history.verify();
     require(follower.failure() == null, "the follower has failed: " + follower.failure());
+    try {
+      verifyLog();
+    } catch (IllegalStateException closed) {
+      require(!follower.isRunning(), "the follower has closed its log: " + closed.getMessage());
+    }
+  }
+
+  private void verifyLog() {
     var log = member.getRaftLog();
     long committed = log.getLastCommittedIndex();
     require(committed <= newest().committed, "the follower commits the open index " + committed);
