@@ -220,13 +220,18 @@ final class ConfirmedRows {
       if (access.job && access.writable && lacking.isEmpty()) {
         ownedByJobs.add(new Use(access, machine));
       }
-      if (!lacking.isEmpty() && !isOwnedByJob(access, machine)) {
+      if (!lacking.isEmpty()
+          && !isOwnedByJob(access, machine)
+          && !(access.follows() && awaitsWriter(access.volume, machine))) {
         startedWithout(task, access, found.isEmpty(), what);
       }
       if (!access.follows()) {
         abandoned.removeIf(row -> row.volume.equals(access.volume) && row.machine.equals(machine));
         lacking.stream().filter(this::exists).limit(1).forEach(abandoned::add);
         rows.removeAll(lacking);
+        if (!lacking.isEmpty()) {
+          lastUnavailable.put(machine, sim.elapsed()); // Followers were placed before this move.
+        }
         rows.replaceAll(
             row -> expected.contains(row) ? new Row(row.id, row.volume, row.slot, machine) : row);
         // Each simulated writer stops within its grace period, so only a kill makes it fail.
@@ -243,6 +248,24 @@ final class ConfirmedRows {
         found(Flaw.SECOND_WRITER, what);
       }
     }
+  }
+
+  /**
+   * Checks whether a writer that only prefers its data is about to start on a machine. A follower
+   * there sees the rows with which that writer continues, and the writer's own start is judged.
+   */
+  private boolean awaitsWriter(String volume, String machine) {
+    return view().tasks().stream()
+        .filter(task -> task.isDesiredAlive() && task.state().isBefore(TaskState.RUNNING))
+        .filter(
+            task -> task.nodeId() != null && view().node(task.nodeId()).hostname().equals(machine))
+        .filter(task -> !view().specOf(task).mode().isJob() && !requires(task))
+        .anyMatch(
+            task ->
+                volumes(view().specOf(task))
+                    .filter(mount -> !mount.readOnly())
+                    .map(mount -> mount.source().replace("{{.Task.Slot}}", task.slot().toString()))
+                    .anyMatch(volume::equals));
   }
 
   private void startedWithout(SimulatedContainer task, Access access, boolean empty, String what) {
