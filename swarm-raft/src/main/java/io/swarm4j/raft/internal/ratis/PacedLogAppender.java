@@ -5,14 +5,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
-import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +52,6 @@ final class PacedLogAppender extends GrpcLogAppender {
   private volatile long announced = RaftLog.INVALID_LOG_INDEX;
 
   private volatile boolean lastRequestWasLarge;
-  private volatile @Nullable Thread snapshotSender;
-
-  /** Whether a call to the follower has failed since the latest snapshot began. */
-  private volatile boolean callFailed;
 
   PacedLogAppender(RaftServer.Division member, Confirmations confirmations, FollowerInfo follower) {
     super(member, confirmations, follower);
@@ -167,28 +160,6 @@ final class PacedLogAppender extends GrpcLogAppender {
       }
     }
     return request;
-  }
-
-  @Override
-  public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(
-      String requestId, SnapshotInfo snapshot) {
-    snapshotSender = Thread.currentThread();
-    callFailed = false;
-    Iterable<InstallSnapshotRequestProto> parts =
-        super.newInstallSnapshotRequests(requestId, snapshot);
-    return () -> new SnapshotTransfer(parts.iterator(), this, () -> callFailed);
-  }
-
-  /**
-   * Returns the transport, and notes a failed call. Ratis has no listener for such a failure, but
-   * it calls this method on another thread than the appender's only to reset a call that has ended.
-   */
-  @Override
-  public GrpcServicesImpl getServerRpc() {
-    if (!Thread.currentThread().equals(snapshotSender)) {
-      callFailed = true;
-    }
-    return super.getServerRpc();
   }
 
   @Override
