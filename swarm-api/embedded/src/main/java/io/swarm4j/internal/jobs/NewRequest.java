@@ -2,7 +2,6 @@ package io.swarm4j.internal.jobs;
 
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.RecordLimits;
-import io.swarm4j.internal.records.RecordsApi;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NotFoundException;
@@ -31,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A request that a caller enqueues, from the validation of its input until it is stored. */
 public final class NewRequest {
-
-  private static final Instant LATEST_DUE = Instant.parse("9999-12-31T23:59:59Z");
 
   private final Host host;
   private final String job;
@@ -66,8 +63,8 @@ public final class NewRequest {
         .orThrow();
     this.host = host;
     this.job = job;
-    this.due = due == null ? null : checkedDue(due);
-    this.key = key == null ? "" : checkedKey(key);
+    this.due = due == null ? null : RequestWrites.checkedDue(due);
+    this.key = key == null ? "" : RequestWrites.checkedKey(key);
     this.id = host.requestIds().nextId();
     this.sequence = host.requestIds().nextSequence();
     this.trace = host.callContext().trace(job);
@@ -75,21 +72,6 @@ public final class NewRequest {
 
   private static long bytesOf(Collection<String> texts) {
     return texts.stream().mapToLong(text -> Payload.of(text).size()).sum();
-  }
-
-  static Instant checkedDue(Instant due) {
-    Check.of("Jobs")
-        .that(
-            due != null && !due.isBefore(Instant.EPOCH) && !due.isAfter(LATEST_DUE),
-            "due",
-            due,
-            "a time in the years 1970 to 9999")
-        .orThrow();
-    return due;
-  }
-
-  static String checkedKey(String key) {
-    return RecordsApi.checked("Jobs", "key", key);
   }
 
   /** Returns the id that users see. */

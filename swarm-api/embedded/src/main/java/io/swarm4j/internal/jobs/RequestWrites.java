@@ -1,5 +1,7 @@
 package io.swarm4j.internal.jobs;
 
+import io.swarm4j.internal.records.RecordNames;
+import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.NotFoundException;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Provides the changes that users make to stored requests. */
 public final class RequestWrites {
+  private static final Instant LATEST_DUE = Instant.parse("9999-12-31T23:59:59Z");
+
   private RequestWrites() {}
 
   public static boolean cancel(Transaction tx, String job, String key) {
@@ -29,7 +33,7 @@ public final class RequestWrites {
   }
 
   public static boolean reschedule(Transaction tx, String job, String key, Instant due) {
-    Instant checked = NewRequest.checkedDue(due);
+    Instant checked = checkedDue(due);
     StoredRecord waiting = waitingWithKey(tx, job, key);
     if (waiting != null) {
       update(tx, waiting, QueuedRequest.of(waiting).progress().waitingUntil(checked));
@@ -39,7 +43,7 @@ public final class RequestWrites {
 
   private static @Nullable StoredRecord waitingWithKey(State state, String job, String key) {
     QueueReport.requireKnown(state, job);
-    StoredRecord holder = holderOf(state, job, NewRequest.checkedKey(key));
+    StoredRecord holder = holderOf(state, job, checkedKey(key));
     return holder != null && QueuedRequest.of(holder).progress().attempt() == null ? holder : null;
   }
 
@@ -157,5 +161,20 @@ public final class RequestWrites {
       tx.delete(stored.id());
     }
     tx.put(next);
+  }
+
+  static Instant checkedDue(Instant due) {
+    Check.of("Jobs")
+        .that(
+            due != null && !due.isBefore(Instant.EPOCH) && !due.isAfter(LATEST_DUE),
+            "due",
+            due,
+            "a time in the years 1970 to 9999")
+        .orThrow();
+    return due;
+  }
+
+  static String checkedKey(String key) {
+    return RecordNames.checked("Jobs", "key", key);
   }
 }

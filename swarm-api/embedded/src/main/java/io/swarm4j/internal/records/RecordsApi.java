@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link Records} for one kind of record in the scope of the given host. */
 public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements Records<T> {
   private static final int MAX_BYTES = 64 << 10;
-  private static final int MAX_NAME_LENGTH = 255;
   private static final Pattern KIND = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{0,62}");
 
   public RecordsApi {
@@ -57,42 +56,13 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
     return own;
   }
 
-  /**
-   * Validates a record name or request id, and returns it unchanged. It must be non-empty, within
-   * the length limit and free of control characters.
-   *
-   * @param type the type of object to name in the error message
-   * @param component the field to name in the error message
-   */
-  public static String checked(String type, String component, String name) {
-    boolean fits = name != null && !name.isEmpty() && name.length() <= MAX_NAME_LENGTH;
-    Check.of(type)
-        .that(
-            fits && name.codePoints().noneMatch(RecordsApi::isUnprintable),
-            component,
-            name,
-            "1 to "
-                + MAX_NAME_LENGTH
-                + " characters without control characters or unpaired surrogates")
-        .orThrow();
-    return name;
-  }
-
-  /**
-   * Returns whether a code point is a control character or an unpaired surrogate. An unpaired
-   * surrogate cannot be encoded, so two different names could be stored as the same name.
-   */
-  private static boolean isUnprintable(int point) {
-    return Character.isISOControl(point) || Character.getType(point) == Character.SURROGATE;
-  }
-
   Premise.Key key(String name) {
     return new Premise.Key(
-        Premise.Type.RECORD, host.scope(), kind, checked("Record", "name", name));
+        Premise.Type.RECORD, host.scope(), kind, RecordNames.checked("Record", "name", name));
   }
 
   public RecordId id(String name) {
-    return RecordId.of(host.scope(), kind, checked("Record", "name", name));
+    return RecordId.of(host.scope(), kind, RecordNames.checked("Record", "name", name));
   }
 
   boolean has(StoredRecord record) {

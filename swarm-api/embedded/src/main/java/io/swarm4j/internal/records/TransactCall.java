@@ -95,7 +95,7 @@ public final class TransactCall {
    */
   public static TransactCall of(
       Host user, String requestId, @Nullable String content, Consumer<SwarmTransaction> work) {
-    String id = RecordsApi.checked("transaction", "requestId", requestId);
+    String id = RecordNames.checked("transaction", "requestId", requestId);
     return new TransactCall(user, id, content, work);
   }
 
