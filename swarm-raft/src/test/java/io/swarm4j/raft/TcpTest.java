@@ -13,9 +13,12 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -159,6 +162,51 @@ class TcpTest {
 
     long turns = appenders.turns() - turnsBefore;
     assertThat(turns).isLessThan(20 * (appenders.heartbeats() - heartbeatsBefore));
+  }
+
+  @Test
+  @SuppressWarnings("try") // The listener of file operations only has to be registered.
+  void followerThatEndedDuringALargeSnapshotCatchesUp() throws Exception {
+    group.snapshotAfter(1 << 20);
+    group.timing(new RaftTiming(Duration.ofSeconds(4), Duration.ofMillis(50)));
+    found("a");
+    group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofHours(1)));
+    for (String id : List.of("b", "c")) {
+      group.start(at(freeAddress(), id));
+      add(id);
+    }
+    group.stop("c");
+    TestRaftMember leader = group.get("a");
+    // Ratis sends eight parts of 1 MiB before it waits for the first reply.
+    Random random = new Random(1);
+    for (int i = 0; i < 40; i++) {
+      byte[] noise = new byte[300_000];
+      random.nextBytes(noise);
+      leader.writeAndAwait(
+          ServiceSpec.of("large" + i, "image")
+              .withEnv("NOISE", Base64.getEncoder().encodeToString(noise)));
+    }
+    leader.log.rotateKeys().toCompletableFuture().join(); // This requests a snapshot.
+    while (group.hasEntriesOfTheBeginning("a") || group.snapshotBytes("a") < 12_000_000) {
+      leader.writeAndAwait(1);
+    }
+
+    CompletableFuture<Void> receiving = new CompletableFuture<>();
+    try (FileSteps unused =
+        new FileSteps(
+            step -> {
+              if (step.startsWith("Installing snapshot") && receiving.complete(null)) {
+                throw new AssertionError("an error ends the call, so the transfer cannot complete");
+              }
+            })) {
+      group.start(at(freeAddress(), "c"));
+      receiving.join();
+      group.stop("c");
+    }
+    long t0 = System.nanoTime(); // TMP
+
+    group.start(at(freeAddress(), "c")).await("the snapshot", copy -> copy.has("large39"));
+    System.out.println("CAUGHT " + (System.nanoTime() - t0) / 1000000); // TMP
   }
 
   /** Counts a leader's heartbeats to two followers, without those that may be regular ones. */

@@ -4,6 +4,7 @@ import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.RealTime;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -146,6 +147,15 @@ final class TestGroup implements AutoCloseable {
    */
   boolean hasEntriesOfTheBeginning(String id) {
     return hasFile(id, "log_(inprogress_[0-5]|[0-5]-\\d+)");
+  }
+
+  /** Returns the size of a manager's largest complete snapshot, or 0 if it has none. */
+  long snapshotBytes(String id) {
+    File folder = directory.resolve(id).resolve(group.toString()).resolve("sm").toFile();
+    return Stream.of(folder.listFiles((parent, name) -> name.matches("snapshot\\.\\d+_\\d+")))
+        .mapToLong(File::length)
+        .max()
+        .orElse(0);
   }
 
   /** Returns a manager that is not the leader. */

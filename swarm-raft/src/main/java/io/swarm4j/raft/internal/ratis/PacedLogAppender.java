@@ -1,15 +1,20 @@
 package io.swarm4j.raft.internal.ratis;
 
+import java.util.Iterator;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +57,10 @@ final class PacedLogAppender extends GrpcLogAppender {
   private volatile long announced = RaftLog.INVALID_LOG_INDEX;
 
   private volatile boolean lastRequestWasLarge;
+  private volatile @Nullable SnapshotTransfer lastTransfer;
+
+  /** Whether the follower lacks entries that only a snapshot can replace, but is not sent one. */
+  private volatile boolean snapshotWithheld;
 
   PacedLogAppender(RaftServer.Division member, Confirmations confirmations, FollowerInfo follower) {
     super(member, confirmations, follower);
@@ -98,7 +107,47 @@ final class PacedLogAppender extends GrpcLogAppender {
 
   @Override
   public boolean hasAppendEntries() {
-    return !(lastRequestWasLarge && hasPendingDataRequests()) && super.hasAppendEntries();
+    return !(lastRequestWasLarge && hasPendingDataRequests())
+        && !isSilentSinceLastTransfer()
+        && super.hasAppendEntries();
+  }
+
+  private boolean isSilentSinceLastTransfer() {
+    SnapshotTransfer transfer = lastTransfer;
+    return transfer != null && !transfer.hasAnswered(getFollower());
+  }
+
+  /**
+   * Returns the snapshot that Ratis sends next, or null. After an unanswered transfer, the follower
+   * gets only heartbeats until it answers, because each attempt reads megabytes from the disk.
+   */
+  @Override
+  public @Nullable SnapshotInfo shouldInstallSnapshot() {
+    SnapshotInfo snapshot = super.shouldInstallSnapshot();
+    snapshotWithheld = snapshot != null && isSilentSinceLastTransfer();
+    if (snapshot == null || snapshotWithheld) {
+      return null;
+    }
+    lastTransfer = new SnapshotTransfer();
+    return snapshot;
+  }
+
+  @Override
+  public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(
+      String requestId, SnapshotInfo snapshot) {
+    Iterator<InstallSnapshotRequestProto> parts =
+        super.newInstallSnapshotRequests(requestId, snapshot).iterator();
+    return () -> Objects.requireNonNull(lastTransfer).closingAfter(parts);
+  }
+
+  /** Returns the transport. The listener of a snapshot's call needs it only after a failure. */
+  @Override
+  public GrpcServicesImpl getServerRpc() {
+    SnapshotTransfer transfer = lastTransfer;
+    if (transfer != null) {
+      transfer.stopIfCallerIsItsListener();
+    }
+    return super.getServerRpc();
   }
 
   /**
@@ -140,8 +189,12 @@ final class PacedLogAppender extends GrpcLogAppender {
   @Override
   public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
+    SnapshotTransfer transfer = lastTransfer;
+    if (transfer != null) {
+      transfer.close(); // Ratis calls this method next, however the transfer has ended.
+    }
     boolean unanswered = hasPendingDataRequests();
-    boolean full = unanswered && (heartbeat || lastRequestWasLarge);
+    boolean full = snapshotWithheld || (unanswered && (heartbeat || lastRequestWasLarge));
     if (full && getHeartbeatWaitTimeMs() > 0 && !confirmations.needsRequest()) {
       return null;
     }

@@ -12,7 +12,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
@@ -43,6 +45,8 @@ final class PlainRatis implements AutoCloseable {
   final RaftGroupId group = RaftGroupId.valueOf(UUID.randomUUID());
   Supplier<StateMachine> stateMachines = Readable::new;
   TimeDuration stagingTimeout = NEVER.multiply(6);
+  Consumer<RaftProperties> furtherSettings = properties -> {};
+  final Parameters parameters = new Parameters();
   private final Path directory;
   private final List<RaftPeer> peers = new ArrayList<>();
   private final List<RaftServer> servers = new ArrayList<>();
@@ -105,12 +109,14 @@ final class PlainRatis implements AutoCloseable {
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
+    furtherSettings.accept(properties);
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(peer.getId())
             .setGroup(RaftGroup.valueOf(group, founders))
             .setStateMachineRegistry(any -> stateMachines.get())
             .setProperties(properties)
+            .setParameters(parameters)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
     servers.add(server);
