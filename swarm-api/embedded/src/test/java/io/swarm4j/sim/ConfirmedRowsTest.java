@@ -6,16 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs {@link DatabaseOperations} with many seeds. Choose them with {@code
- * -Dswarm4j.rows.seeds=2000} and {@code -Dswarm4j.rows.first=1}. A run of one seed prints its
- * trace.
+ * Runs {@link DatabaseOperations} and {@link OutageOperations} with many seeds. Choose them with
+ * {@code -Dswarm4j.rows.seeds=2000} and {@code -Dswarm4j.rows.first=1}. A run of one seed prints
+ * its trace.
  */
 @Tag("slow")
 class ConfirmedRowsTest {
@@ -26,6 +28,18 @@ class ConfirmedRowsTest {
     try (DatabaseOperations operations = new DatabaseOperations(seed, 1, false)) {
       operations.run();
       assertThat(operations.rows.flaws).isEmpty();
+    }
+  }
+
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, Integer.getInteger("swarm4j.rows.seeds", 20));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theOldestRowsSurviveScalingAndPruningAroundAnOutage(int seed) {
+    try (OutageOperations operations = new OutageOperations(seed)) {
+      assertThat(operations.run()).isEmpty();
     }
   }
 

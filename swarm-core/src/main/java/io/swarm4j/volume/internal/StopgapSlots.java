@@ -41,7 +41,7 @@ public final class StopgapSlots {
    * has been given up, because the slot may then have the only data.
    */
   public static Set<Integer> of(State state, ServiceId id) {
-    Set<Integer> stopgaps = stored(state, id);
+    Set<Integer> stopgaps = new TreeSet<>(RECORDS.get(state, id, List.of()));
     Service service = state.service(id);
     if (service != null && !stopgaps.isEmpty()) {
       Instant oldest =
@@ -72,10 +72,6 @@ public final class StopgapSlots {
         .flatMap(name -> SlotData.of(state, name, true).copies().stream());
   }
 
-  private static Set<Integer> stored(State state, ServiceId service) {
-    return new TreeSet<>(RECORDS.get(state, service, List.of()));
-  }
-
   /** Records for each of the slots that a service is about to get whether it is a stopgap. */
   public static void creating(Transaction tx, Service service, int[] numbers) {
     if (numbers.length == 0
@@ -91,7 +87,8 @@ public final class StopgapSlots {
             .mapToInt(VolumeCopies::number)
             .min()
             .orElse(0);
-    Set<Integer> stopgaps = stored(tx, service.id());
+    // A former stopgap may now be the slot that waits, so the record must no longer name it.
+    Set<Integer> stopgaps = of(tx, service.id());
     for (int number : numbers) {
       if (oldestWaiting > 0
           && (oldestWaiting < number
