@@ -115,6 +115,28 @@ class RehearsalTest {
   }
 
   @Test
+  void aRestartedWorkerStillKnowsTheManagersOfItsFormerGroup() {
+    String first = original.member().manager().group().groupId();
+    original.close();
+    worker.close();
+    SwarmNode restored =
+        nodes.own(nodes.builder("copy").listen(addresses.get(1)).restore(backup, key));
+    String second = restored.member().manager().group().groupId();
+    SwarmNode following =
+        nodes.own(
+            nodes.builder("w1").managers(List.of(restored.address())).followGroup(second).start());
+    TestCluster.await(following::isReady, following::troubles);
+    following.close();
+    restored.close();
+
+    nodes.own(nodes.builder("m1").listen(addresses.get(0)).start());
+    SwarmNode returning = nodes.own(nodes.builder("w1").followGroup(first).start());
+
+    TestCluster.await(returning::isReady, returning::troubles);
+    assertThat(root.resolve("w1/raft-group")).content().contains(first).doesNotContain(second);
+  }
+
+  @Test
   void aWorkerWithADamagedGroupFollowsTheFirstLeaderAndLeavingForgetsTheGroup() throws IOException {
     worker.close();
     Path file = root.resolve("w1/raft-group");

@@ -218,7 +218,7 @@ public final class RemoteManagers implements Managers {
               Versions.parse(headers.get(NodeProtocol.VERSIONS)), Versions.FIRST);
       WorkerGroup guard = group;
       if (guard != null && !ended.get()) {
-        guard.acceptedBy(headers.get(NodeProtocol.GROUP));
+        guard.acceptedBy(address, headers.get(NodeProtocol.GROUP));
       }
     }
 

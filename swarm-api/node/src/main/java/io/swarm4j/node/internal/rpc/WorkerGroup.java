@@ -7,6 +7,7 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -125,23 +126,25 @@ public final class WorkerGroup {
   }
 
   /** Adopts the group of a leader that has accepted the worker's connection. */
-  synchronized void acceptedBy(@Nullable String group) {
+  synchronized void acceptedBy(HostPort leader, @Nullable String group) {
     acceptsOthers = false;
     if (!Objects.equals(group, own)) {
-      changeTo(group);
+      changeTo(group, List.of(leader.toString()));
     }
     if (Objects.equals(group, requested)) {
       requested = null;
     }
   }
 
-  private void changeTo(@Nullable String group) {
+  private void changeTo(@Nullable String group, List<String> managers) {
     if (own != null && group != null) {
       LOG.warn(
           "this node leaves the Raft group {}, and follows the swarm with the same id in the group {}",
           own,
           group);
       known.keepAsFallbacks();
+      // The new leader sends its addresses only in a session, and the first session may fail.
+      loop.execute(() -> known.set(managers));
     }
     own = group;
     conflict = null;
@@ -150,6 +153,9 @@ public final class WorkerGroup {
 
   /** Records that a manager of another group has refused the worker. */
   synchronized void refusedBy(HostPort manager, String group) {
+    if (group.equals(own)) {
+      return; // The call began before the worker changed to that group.
+    }
     boolean isNew = conflict().isEmpty();
     conflict = new Conflict(manager, group, MonotonicTime.now(loop));
     if (isNew) {
@@ -207,7 +213,7 @@ public final class WorkerGroup {
       if (answer.group().equals(requested)
           && !answer.group().equals(own)
           && answer.leader() != null) {
-        changeTo(requested);
+        changeTo(requested, List.of(answer.leader(), each.getKey().toString()));
         ledAt = now;
         known.leads(answer.leader());
         node.reconnect();

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when a worker of the group "own" accepts the leader of the group "copy". */
 class WorkerGroupTest implements WorkerGroup.Node {
@@ -75,7 +77,7 @@ class WorkerGroupTest implements WorkerGroup.Node {
     assertThat(group.requiredFor(NodeProtocol.RENEW)).isEqualTo("own");
     assertThat(known.all().get(0)).hasToString(COPY);
 
-    group.acceptedBy("copy");
+    group.acceptedBy(HostPort.parse(COPY), "copy");
     known.set(List.of(COPY));
     assertThat(acceptsOthersAfter(5)).isFalse();
     assertThat(stored).isEqualTo("copy");
@@ -140,6 +142,36 @@ class WorkerGroupTest implements WorkerGroup.Node {
     assertThat(known.former()).contains(FIRST);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aWorkerKeepsTheAddressOfItsNewLeaderIfItsFirstSessionFails(boolean requested) {
+    known.set(List.of(FIRST));
+    known.restoreFormer(List.of(COPY));
+    answer(COPY, "copy", COPY);
+    if (requested) {
+      group.request("copy");
+    } else {
+      group.acceptedBy(HostPort.parse(COPY), "copy");
+    }
+    time.settle();
+
+    known.markUnresponsive(COPY);
+
+    assertThat(stored).isEqualTo("copy");
+    assertThat(known.candidates()).map(HostPort::toString).containsExactlyInAnyOrder(COPY, FIRST);
+  }
+
+  @Test
+  void aLateRefusalByTheWorkersNewGroupIsNoConflict() {
+    answer(COPY, "copy", COPY);
+    group.request("copy");
+    time.settle();
+
+    group.refusedBy(HostPort.parse(COPY), "copy");
+
+    assertThat(group.conflict()).isEmpty();
+  }
+
   @Test
   void aRequestForAnUnknownGroupLeavesTheWorkerInItsSession() {
     hasSession = true;
@@ -154,7 +186,7 @@ class WorkerGroupTest implements WorkerGroup.Node {
 
   @Test
   void aLeaderThatNamesNoGroupMakesTheWorkerForgetItsGroup() {
-    group.acceptedBy(null);
+    group.acceptedBy(HostPort.parse(FIRST), null);
     assertThat(stored).isNull();
     assertThat(group.requiredFor(NodeProtocol.RENEW)).isNull();
   }
