@@ -8,6 +8,7 @@ import io.swarm4j.raft.internal.ratis.ScriptedLeader;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.store.seal.SealedState;
 import java.io.ByteArrayOutputStream;
@@ -67,6 +68,17 @@ final class ModelLeader {
     byte[] data = seal.seal(Batch.join(List.of(Batch.encode(change))), ReplicaStateMachine.ENTRY);
     log.add(
         new Entry(ScriptedLeader.data(term, log.size(), data), revision, name, last().voters()));
+  }
+
+  /** Appends the entry that announces the newest key of a ring. */
+  void rotateKey(KeyRing next) {
+    byte[] data = KeyRotation.proposal(seal, next).sealed();
+    log.add(
+        new Entry(
+            ScriptedLeader.data(term, log.size(), data),
+            last().revision(),
+            last().write(),
+            last().voters()));
   }
 
   private static List<StoreObject> state(String write) {

@@ -7,12 +7,14 @@ import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.raft.internal.ratis.DurableReplies;
 import io.swarm4j.raft.internal.ratis.LeaderRequests;
 import io.swarm4j.raft.internal.ratis.ScriptedLeader;
+import io.swarm4j.raft.internal.ratis.VoterFiles;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.RealTime;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,9 +27,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -47,6 +52,7 @@ final class RandomLeaders {
   private static final int MOVES = 80;
   private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("raft.patience", 60));
   private static final Duration BRIEF = Duration.ofMillis(60);
+  private static final Duration KEY_RETRY = Duration.ofMillis(600);
   private static final RaftTiming NO_ELECTIONS =
       new RaftTiming(Duration.ofHours(1), Duration.ofHours(1));
 
@@ -56,12 +62,14 @@ final class RandomLeaders {
   private final Random random;
   private final String id;
   private final UUID group = UUID.randomUUID();
-  private final KeyRing keys = KeyRing.create(Chance.secure());
+  private final Seal seal = new Seal(KeyRing.create(Chance.secure()), Chance.secure());
+  private final AtomicInteger keyRequests = new AtomicInteger();
   private final List<CompletableFuture<Void>> closings = new ArrayList<>();
   private final List<ModelLeader> leaders = new ArrayList<>();
   private final Map<Long, String> votes = new HashMap<>();
   private final List<String> moves = new ArrayList<>();
   private volatile CheckedManager follower;
+  private volatile boolean oldKeysDeleted;
   private RaftServer.Division member;
   private long highestTerm;
 
@@ -134,7 +142,7 @@ final class RandomLeaders {
   private void move() throws IOException {
     ModelLeader leader = random.nextInt(8) == 0 ? any(leaders) : newest();
     Random details = new Random(random.nextLong()); // The next moves do not depend on the replies.
-    switch (random.nextInt(22)) {
+    switch (random.nextInt(25)) {
       case 0, 1, 2 -> elect();
       case 3, 4, 5 -> {
         for (int i = details.nextInt(6); i >= 0; i--) {
@@ -147,7 +155,9 @@ final class RandomLeaders {
       case 15, 16 -> sendSnapshots(leader, details);
       case 17 -> requestVotes(details);
       case 18 -> repeatDuringSync(leader, details);
-      case 19, 20 -> abandonEntries(details);
+      case 19, 20, 21 -> abandonEntries(details);
+      case 22 -> rotateKey(details);
+      case 23 -> missKeys(details);
       default -> {
         int from = details.nextBoolean() ? 0 : details.nextInt(leader.log.size() + 1);
         send(leader, from, from).await(PATIENCE);
@@ -169,7 +179,7 @@ final class RandomLeaders {
   }
 
   private void beginTerm(List<Entry> inherited, int committed) {
-    Seal seal = new Seal(keys, Chance.secure());
+
     leaders.add(new ModelLeader(++highestTerm, inherited, committed, newVoters(random), seal));
     moves.add("term " + highestTerm + " begins at " + inherited.size());
     for (int i = random.nextInt(4); i > 0; i--) {
@@ -209,7 +219,7 @@ final class RandomLeaders {
   }
 
   /** Gives the follower entries of one or two terms, which the next leader partly replaces. */
-  private void abandonEntries(Random details) {
+  private void abandonEntries(Random details) throws IOException {
     int kept = newest().log.size() + details.nextInt(2);
     for (int i = 3 + details.nextInt(6); i > 0; i--) {
       newest().write();
@@ -220,11 +230,89 @@ final class RandomLeaders {
     send(newest(), commonLength(promised, newest().log), newest().log.size()).await(PATIENCE);
     beginTerm(newest().log.subList(0, kept), newest().committed);
     commit(newest().log.size() - 1);
-    if (details.nextBoolean()) {
-      sendSnapshots(newest(), details);
-    } else {
-      replicate(newest(), details);
+    switch (details.nextInt(5)) {
+      case 0, 1 -> sendSnapshots(newest(), details);
+      case 2, 3 -> replicate(newest(), details);
+      default -> installAsVersion9();
     }
+  }
+
+  /** Puts a snapshot beside the follower's conflicting log, as version 0.9.0 did, and restarts. */
+  private void installAsVersion9() throws IOException {
+    ModelLeader leader = newest();
+    Entry last = leader.log.get(leader.committed);
+    TermIndex stored = member.getRaftLog().getTermIndex(leader.committed);
+    if (last.revision() == 0 || stored == null || stored.equals(last.at())) {
+      return;
+    }
+    send(leader, 0, 0).await(PATIENCE);
+    moves.add("version 0.9.0 installs snapshot " + last.at());
+    InstallSnapshotRequestProto request = leader.snapshot(member, leader.committed);
+    follower.stop(false);
+    awaitClosings();
+    Path folder = follower.directory().resolve(group.toString());
+    FileChunkProto file = request.getSnapshotChunk().getFileChunks(0);
+    Files.write(folder.resolve(file.getFilename()), file.getData().toByteArray());
+    VoterFiles.store(folder, request.getLastRaftConfigurationLogEntryProto());
+    CleanStop.delete(folder);
+    promise(leader, leader.committed + 1);
+    restart();
+  }
+
+  /** Rotates the data key. A follower that receives the rotation must need no key of the leader. */
+  private void rotateKey(Random details) {
+    catchUp();
+    moves.add("rotate the key");
+    int requests = keyRequests.get();
+    KeyRing next = seal.ring().withNewKey(Chance.secure());
+    newest().rotateKey(next);
+    if (details.nextBoolean()) {
+      beginTerm(newest().log, newest().committed); // A new term lets the follower compact more.
+    }
+    commit(newest().log.size() - 1);
+    send(newest(), commonLength(promised, newest().log), newest().log.size()).await(PATIENCE);
+    LockSupport.parkNanos(BRIEF.toNanos());
+    catchUp(); // A leader uses the old key until it has applied the rotation itself.
+    seal.use(next);
+    require(keyRequests.get() == requests, "the follower has deleted a key that entries still use");
+  }
+
+  /** Sends a snapshot whose key the follower cannot fetch before a restart or a rotation. */
+  private void missKeys(Random details) throws IOException {
+    catchUp();
+    moves.add("the follower cannot fetch keys");
+    follower.keysAvailable = false;
+    sendSnapshotWithNewKey();
+    if (details.nextBoolean()) {
+      moves.add("restart");
+      follower.stop(details.nextBoolean());
+      awaitClosings();
+      restart();
+    }
+    if (details.nextBoolean()) {
+      moves.add("the leader deletes its old keys");
+      seal.use(seal.ring().withNewKey(Chance.secure()));
+      oldKeysDeleted = true;
+      follower.keysAvailable = true;
+      LockSupport.parkNanos(KEY_RETRY.toNanos());
+      verify();
+      sendSnapshotWithNewKey();
+      oldKeysDeleted = false;
+    }
+    follower.keysAvailable = true;
+    catchUp();
+  }
+
+  private void sendSnapshotWithNewKey() {
+    seal.use(seal.ring().withNewKey(Chance.secure()));
+    newest().write();
+    commit(newest().log.size() - 1);
+    sendSnapshot(newest(), newest().committed);
+  }
+
+  private KeyRing keysOfLeader() {
+    keyRequests.incrementAndGet();
+    return oldKeysDeleted ? seal.ring().newestOnly() : seal.ring();
   }
 
   /** Repeats a request while the disk is slow, and cuts the power. */
@@ -495,15 +583,19 @@ final class RandomLeaders {
                 List.of("a", "c", id),
                 links.plug(id),
                 NO_ELECTIONS,
-                KeyVault.isIn(folder) ? KeyVault.open(folder, null) : KeyVault.create(folder, keys),
-                () -> keys,
+                KeyVault.isIn(folder)
+                    ? KeyVault.open(folder, null)
+                    : KeyVault.create(folder, seal.ring()),
+                this::keysOfLeader,
                 id.hashCode() % 3 == 0 ? 2000 : 100_000,
                 new RealTime()),
             history,
             links);
     closings.add(follower.closed);
     try {
+      follower.keysAvailable = false; // A node can call the leader only after its log has opened.
       follower.log.open(follower);
+      follower.keysAvailable = true;
     } catch (SwarmException failed) {
       throw new AssertionError("the follower does not start: " + failed.getMessage(), failed);
     }
