@@ -9,6 +9,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.core.LauncherConfig;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -34,7 +43,57 @@ public final class DefectSearch {
     List<String> check(int seed, Path folder) throws Exception;
   }
 
+  /** Runs one test method in place of a checker, and so ignores the seed. */
+  private record TestMethod(String type, String method) implements Checker {
+    @Override
+    public List<String> check(int seed, Path folder) {
+      PostDiscoveryFilter named =
+          test ->
+              FilterResult.includedIf(
+                  test.getSource().orElse(null) instanceof MethodSource source
+                      && source.getMethodName().equals(method));
+      SummaryGeneratingListener results = new SummaryGeneratingListener();
+      LauncherFactory.create(
+              LauncherConfig.builder()
+                  .enableLauncherSessionListenerAutoRegistration(false)
+                  .enableTestExecutionListenerAutoRegistration(false)
+                  .build())
+          .execute(
+              LauncherDiscoveryRequestBuilder.request()
+                  .selectors(DiscoverySelectors.selectClass(type))
+                  .filters(named)
+                  .build(),
+              results);
+      TestExecutionSummary summary = results.getSummary();
+      assertThat(summary.getTestsSucceededCount() + summary.getTestsFailedCount())
+          .as("the completed runs of %s", this)
+          .isPositive();
+      return summary.getFailures().stream().map(failure -> this + " fails").toList();
+    }
+
+    @Override
+    public String toString() {
+      return type + "#" + method;
+    }
+  }
+
   private DefectSearch() {}
+
+  /** Returns a checker that runs a test method, for code that no randomized checker reaches. */
+  public static Checker test(String type, String method) {
+    return new TestMethod(type, method);
+  }
+
+  private static String nameOf(Checker checker) {
+    return checker instanceof TestMethod ? checker.toString() : checker.getClass().getName();
+  }
+
+  private static Checker named(String name) throws ReflectiveOperationException {
+    String[] parts = name.split("#", -1);
+    return parts.length > 1
+        ? test(parts[0], parts[1])
+        : Class.forName(name).asSubclass(Checker.class).getConstructor().newInstance();
+  }
 
   /** Returns the defects that the system properties select, which by default are all. */
   public static List<PlantedDefect> selected(List<PlantedDefect> all) {
@@ -52,7 +111,7 @@ public final class DefectSearch {
         TestJvm.of(DefectSearch.class)
             .options("-ea", "-Xmx1g", "-Dswarm4j.defects.seconds=" + 2 * LIMIT.toSeconds())
             .classPath(classes + File.pathSeparator + System.getProperty("java.class.path"))
-            .arguments(checker.getClass().getName(), "" + defect.likelySeed(), folder.toString())
+            .arguments(nameOf(checker), "" + defect.likelySeed(), folder.toString())
             .process()
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
@@ -78,9 +137,7 @@ public final class DefectSearch {
   public static void main(String[] args) {
     int status = 1;
     try {
-      Checker checker =
-          Class.forName(args[0]).asSubclass(Checker.class).getConstructor().newInstance();
-      search(checker, Integer.parseInt(args[1]), Path.of(args[2]));
+      search(named(args[0]), Integer.parseInt(args[1]), Path.of(args[2]));
       status = 0;
     } catch (Exception | AssertionError failure) {
       LoggerFactory.getLogger(DefectSearch.class).error("the checker has failed", failure);

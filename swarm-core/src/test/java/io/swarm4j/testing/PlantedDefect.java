@@ -28,7 +28,8 @@ import javax.tools.ToolProvider;
  */
 public record PlantedDefect(String name, int likelySeed, List<Edit> edits) {
   private static final List<String> MODULES =
-      List.of("swarm-core", "swarm-raft", "swarm-scheduler", "swarm-api/embedded");
+      List.of(
+          "swarm-core", "swarm-raft", "swarm-scheduler", "swarm-api/embedded", "swarm-api/engine");
 
   /** The replacement of one passage in a class, whose name is relative to {@code io.swarm4j}. */
   public record Edit(String type, String original, String replacement) {}

@@ -1,28 +1,17 @@
 package io.swarm4j.raft;
 
 import static io.swarm4j.testing.PlantedDefect.named;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.testing.DefectSearch;
+import io.swarm4j.testing.DefectsContract;
 import io.swarm4j.testing.PlantedDefect;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Shows that {@link RandomLeaders} and {@link RandomFaults} find defects in the code of the log.
- * The commit in a defect's name is the fix that the defect reverses.
  */
-class LogDefectsTest {
+class LogDefectsTest extends DefectsContract {
   private static final String REQUESTS = "raft.internal.ratis.LeaderRequests";
   private static final String APPENDS = "raft.internal.ratis.AppendRequests";
   private static final String MACHINE = "raft.ReplicaStateMachine";
@@ -44,16 +33,24 @@ class LogDefectsTest {
               .edit("raft.LogFiles", "!LogTruncation.beganAt(group, last + 1)", "true"),
           named("the voters of a snapshot are forgotten (d8a83e110)", 1)
               .edit(REQUESTS, ".setIndex(last.getIndex()) .build();", ".build();"),
-          named("the voters of a rejected snapshot are adopted (d8a83e110)", 1)
+          named("the voters of a rejected snapshot are adopted (d8a83e110)", 2)
               .edit(REQUESTS, ".clearLastRaftConfigurationLogEntryProto()", ""),
           named("a heartbeat commits another leader's entry (d8a83e110)", 5)
               .edit(APPENDS, "return request.hasPreviousLog()", "return true"),
           named("a truncation drops the voters of its request (ff7fdeabf)", 1)
               .edit(
                   APPENDS, "awaitBriefly(server.appendEntriesAsync(prefix(request, i + 1)));", ""),
-          named("a repeated entry drops the later voters (ff7fdeabf)", 2)
+          named("a repeated entry drops the later voters (ff7fdeabf)", 5)
               .edit(APPENDS, "member.getRaftConf().getLogEntryIndex() > last.getIndex()", "false"),
-          named("a repeated entry is acknowledged before its sync", 1)
+          named("a start keeps the conflicting log of 0.9.0 (d8a83e110)", 1)
+              .edit("raft.MetadataRepair", "if (!files.conflicting().isEmpty())", "if (false)"),
+          named("a snapshot without its key prevents the start (d8a83e110)", 1)
+              .edit(MACHINE, "if (!hasOtherVoters() || !snapshots.isIntact())", "if (true)"),
+          named("a key is deleted before its last entries (d8a83e110)", 13)
+              .edit("raft.KeyRotation", "&& lastAppliedKey == vault.ring().newest()", ""),
+          named("a snapshot whose key was deleted counts as damaged (d8a83e110)", 1)
+              .edit("raft.FetchedKeys", "throw new KeysUnavailableException(number);", ""),
+          named("a repeated entry is acknowledged before its sync", 2)
               .edit(
                   "raft.internal.ratis.DurableReplies",
                   "reply.getMatchIndex() >= firstUnsynced(member)",
@@ -63,7 +60,7 @@ class LogDefectsTest {
                   "raft.internal.ratis.VoteFile",
                   "write(file, next.getTerm(),",
                   "write(file, stored.getTerm(),"),
-          named("a torn entry prevents the start", 9)
+          named("a torn entry prevents the start", 14)
               .edit("raft.OpenSegment", "&& !segment.isInterruptedWrite()", ""));
 
   private static final List<PlantedDefect> OF_A_GROUP =
@@ -103,32 +100,9 @@ class LogDefectsTest {
     }
   }
 
-  static Stream<Arguments> defects() {
-    return Stream.concat(
-        DefectSearch.selected(OF_A_FOLLOWER).stream()
-            .map(each -> Arguments.of(each, new Follower())),
-        DefectSearch.selected(OF_A_GROUP).stream().map(each -> Arguments.of(each, new Group())));
-  }
-
-  @Test
-  void eachDefectStillAppliesToTheSources() throws IOException {
-    for (List<PlantedDefect> defects : List.of(OF_A_FOLLOWER, OF_A_GROUP)) {
-      for (PlantedDefect defect : defects) {
-        assertThat(defect.editedSources()).isNotEmpty();
-      }
-    }
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("defects")
-  @Tag("slow")
-  @Tag("defects")
-  @Timeout(3600)
-  void checkerFindsTheDefectAndPassesWithoutIt(
-      PlantedDefect defect,
-      DefectSearch.Checker checker,
-      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
-      throws Exception {
-    DefectSearch.assertFinds(checker, defect, folder);
+  @Override
+  protected List<Findings> expected() {
+    return List.of(
+        new Findings(new Follower(), OF_A_FOLLOWER), new Findings(new Group(), OF_A_GROUP));
   }
 }

@@ -73,6 +73,9 @@ final class OutageOperations implements AutoCloseable {
     int first = slots().get(0);
     String home = homeOf(first);
     disable(home);
+    if (!rows.flaws.isEmpty()) {
+      return;
+    }
     scale(2);
     int added = slots().stream().filter(slot -> slot != first).findAny().orElseThrow();
     int oldest = first;

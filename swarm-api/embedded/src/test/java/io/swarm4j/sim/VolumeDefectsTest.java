@@ -1,27 +1,18 @@
 package io.swarm4j.sim;
 
 import static io.swarm4j.testing.PlantedDefect.named;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.testing.DefectSearch;
+import io.swarm4j.testing.DefectsContract;
 import io.swarm4j.testing.PlantedDefect;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Shows that the checker of {@link ConfirmedRowsTest} finds defects in the code of local volumes.
- * The commit in a defect's name is the fix that the defect reverses.
+ * Shows that the checkers of {@link ConfirmedRowsTest} find defects in the code of local volumes.
  */
-class VolumeDefectsTest {
+class VolumeDefectsTest extends DefectsContract {
   private static final String CONDITIONS = "volume.internal.StartConditions";
   private static final String RECOVERY = "volume.internal.VolumeRecovery";
 
@@ -68,6 +59,28 @@ class VolumeDefectsTest {
                   "occasion == Occasion.RESUMED || task.state().isTerminal())",
                   "occasion == Occasion.RESUMED)"));
 
+  private static final List<PlantedDefect> IN_OUTAGES =
+      List.of(
+          named("a scale-down keeps a stopgap instead of the data (169337154)", 1)
+              .edit("volume.internal.StopgapSlots", "stopgaps.add(number);", ""),
+          named("a stopgap is removed although it has the only data (9a8ac5447)", 2)
+              .edit(
+                  "volume.internal.StopgapSlots",
+                  "if (service != null && !stopgaps.isEmpty())",
+                  "if (false)"),
+          named("a former stopgap hides the next one (522c16f37)", 2)
+              .edit(
+                  "volume.internal.StopgapSlots",
+                  "= of(tx, service.id());",
+                  "= new TreeSet<>(RECORDS.get(tx, service.id(), List.of()));"),
+          named("a node does not know its claimed volumes (169337154)", 1)
+              .edit("agent.internal.VolumeLedger", "? entry != null && entry.claimed()", "? false"),
+          named("a node does not list its volumes after the upgrade (83cab6d87)", 5)
+              .edit(
+                  "agent.ManagerConnection",
+                  "update -> update.task().state().isBefore(TaskState.STARTING)",
+                  "update -> true"));
+
   /** Runs {@link DatabaseOperations} without and with the database's neighbors. */
   public static final class Rows implements DefectSearch.Checker {
     @Override
@@ -87,25 +100,18 @@ class VolumeDefectsTest {
     }
   }
 
-  static List<PlantedDefect> defects() {
-    return DefectSearch.selected(DEFECTS);
-  }
-
-  @Test
-  void eachDefectStillAppliesToTheSources() throws IOException {
-    for (PlantedDefect defect : DEFECTS) {
-      assertThat(defect.editedSources()).isNotEmpty();
+  /** Runs {@link OutageOperations}. */
+  public static final class Outages implements DefectSearch.Checker {
+    @Override
+    public List<String> check(int seed, Path folder) {
+      try (OutageOperations operations = new OutageOperations(seed)) {
+        return operations.run();
+      }
     }
   }
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("defects")
-  @Tag("slow")
-  @Tag("defects")
-  @Timeout(3600)
-  void checkerFindsTheDefectAndPassesWithoutIt(
-      PlantedDefect defect, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
-      throws Exception {
-    DefectSearch.assertFinds(new Rows(), defect, folder);
+  @Override
+  protected List<Findings> expected() {
+    return List.of(new Findings(new Rows(), DEFECTS), new Findings(new Outages(), IN_OUTAGES));
   }
 }
