@@ -806,7 +806,7 @@ public final class MemberNode implements AutoCloseable {
    */
   private void handle(FromManager news) {
     if (news instanceof FromManager.ManagersAre managers) {
-      agentLoop.execute(() -> known.set(managers.addresses()));
+      agentLoop.execute(() -> workerGroup.managersAre(managers.addresses()));
     } else if (news instanceof FromManager.Trusts trusts) {
       agentLoop.execute(() -> trust(trusts));
     } else {

@@ -70,6 +70,12 @@ public final class WorkerGroup {
   /** The group that an operator has named, until its leader has accepted the worker. */
   private @Nullable String requested;
 
+  /**
+   * The group that the worker has left on request, until the new group's leader has accepted the
+   * worker. A call that began before the change may still bring answers of that group.
+   */
+  private @Nullable String left;
+
   private boolean acceptsOthers;
   private boolean asking;
 
@@ -127,6 +133,12 @@ public final class WorkerGroup {
 
   /** Adopts the group of a leader that has accepted the worker's connection. */
   synchronized void acceptedBy(HostPort leader, @Nullable String group) {
+    if (left != null) {
+      if (left.equals(group) && !acceptsOthers) {
+        return;
+      }
+      loop.execute(this::forgetLeftGroup); // Addresses of that group may still wait on the loop.
+    }
     acceptsOthers = false;
     if (!Objects.equals(group, own)) {
       changeTo(group, List.of(leader.toString()));
@@ -134,6 +146,20 @@ public final class WorkerGroup {
     if (Objects.equals(group, requested)) {
       requested = null;
     }
+  }
+
+  private synchronized void forgetLeftGroup() {
+    left = null;
+  }
+
+  /** Takes over the addresses of the managers from a leader. Must be called on the loop. */
+  public void managersAre(List<String> addresses) {
+    synchronized (this) {
+      if (left != null) {
+        return;
+      }
+    }
+    known.set(addresses);
   }
 
   private void changeTo(@Nullable String group, List<String> managers) {
@@ -213,6 +239,7 @@ public final class WorkerGroup {
       if (answer.group().equals(requested)
           && !answer.group().equals(own)
           && answer.leader() != null) {
+        left = own;
         changeTo(requested, List.of(answer.leader(), each.getKey().toString()));
         ledAt = now;
         known.leads(answer.leader());

@@ -161,6 +161,50 @@ class WorkerGroupTest implements WorkerGroup.Node {
     assertThat(known.candidates()).map(HostPort::toString).containsExactlyInAnyOrder(COPY, FIRST);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void lateAnswersOfTheFormerLeaderDoNotUndoARequestedChange(boolean acceptedBefore) {
+    known.set(List.of(FIRST));
+    known.alsoTry(List.of(COPY));
+    answer(COPY, "copy", COPY);
+    group.request("copy");
+    if (acceptedBefore) {
+      group.acceptedBy(HostPort.parse(FIRST), "own");
+    }
+    time.settle();
+
+    group.acceptedBy(HostPort.parse(FIRST), "own");
+    group.managersAre(List.of(FIRST));
+    time.settle();
+
+    assertThat(stored).isEqualTo("copy");
+    assertThat(known.all()).map(HostPort::toString).containsExactly(COPY);
+    assertThat(known.former()).containsExactly(FIRST);
+
+    group.acceptedBy(HostPort.parse(COPY), "copy");
+    time.settle();
+    group.managersAre(List.of(COPY, SECOND));
+    assertThat(known.all()).map(HostPort::toString).containsExactly(COPY, SECOND);
+  }
+
+  @Test
+  void aWorkerReturnsIfTheRequestedGroupFailsBeforeItsFirstSession() {
+    answer(COPY, "copy", COPY);
+    group.request("copy");
+    time.settle();
+    answers.remove(COPY);
+    answer(FIRST, "own", FIRST);
+    group.refusedBy(HostPort.parse(FIRST), "own");
+
+    assertThat(acceptsOthersAfter(33)).isTrue();
+    group.acceptedBy(HostPort.parse(FIRST), "own");
+    time.settle();
+    group.managersAre(List.of(FIRST, SECOND));
+
+    assertThat(stored).isEqualTo("own");
+    assertThat(known.all()).map(HostPort::toString).containsExactly(FIRST, SECOND);
+  }
+
   @Test
   void aLateRefusalByTheWorkersNewGroupIsNoConflict() {
     answer(COPY, "copy", COPY);
