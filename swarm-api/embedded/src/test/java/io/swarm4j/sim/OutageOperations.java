@@ -91,14 +91,17 @@ final class OutageOperations implements AutoCloseable {
       recover();
     }
     // Once the older data is given up, a scale-down only prefers the slot that runs.
-    boolean determined = oldest == first || (isRunning(added) && !isRunning(first));
+    boolean determined =
+        oldest == first ? firstRow(first) < firstRow(added) : isRunning(added) && !isRunning(first);
     scale(1);
     if (determined && !slots().equals(List.of(oldest))) {
       violations.add("a scale-down keeps " + slots() + " instead of slot " + oldest);
       return;
     }
     recover();
-    removeOtherData(slots().get(0));
+    if (chance.withProbability(0.5)) {
+      removeOtherData(slots().get(0));
+    }
   }
 
   /** Powers a node off, or reboots it without its volumes. */
@@ -120,7 +123,7 @@ final class OutageOperations implements AutoCloseable {
     pass(90);
   }
 
-  /** Deletes the volumes of all other slots, so that the next added slot has no data. */
+  /** Deletes the volumes of all other slots. Otherwise the next added slot finds its old copy. */
   private void removeOtherData(int slot) {
     sim.swarm().volumes().list().stream()
         .filter(volume -> !volume.name().equals(volume(slot)))
@@ -147,6 +150,13 @@ final class OutageOperations implements AutoCloseable {
 
   private static String volume(int slot) {
     return "data-" + slot;
+  }
+
+  private int firstRow(int slot) {
+    return rows.rowsOf(volume(slot), 1).stream()
+        .mapToInt(ConfirmedRows.Row::id)
+        .min()
+        .orElse(Integer.MAX_VALUE);
   }
 
   private String homeOf(int slot) {

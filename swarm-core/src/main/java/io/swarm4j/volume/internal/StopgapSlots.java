@@ -87,12 +87,20 @@ public final class StopgapSlots {
             .mapToInt(VolumeCopies::number)
             .min()
             .orElse(0);
+    Instant waitingData =
+        tx.slotsOf(service.id()).stream()
+            .filter(slot -> waitsForData(tx, service, slot))
+            .map(slot -> born(tx, service, slot))
+            .min(Comparator.naturalOrder())
+            .orElse(Instant.MAX);
     // A former stopgap may now be the slot that waits, so the record must no longer name it.
     Set<Integer> stopgaps = of(tx, service.id());
     for (int number : numbers) {
+      SlotKey slot = new SlotKey.Numbered(number);
       if (oldestWaiting > 0
           && (oldestWaiting < number
-              || VolumeHomes.home(tx, service.id(), new SlotKey.Numbered(number)) == null)) {
+              || VolumeHomes.home(tx, service.id(), slot) == null
+              || waitingData.isBefore(born(tx, service, slot)))) {
         stopgaps.add(number);
       } else {
         stopgaps.remove(number);
