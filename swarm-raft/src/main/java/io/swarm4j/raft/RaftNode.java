@@ -183,6 +183,7 @@ final class RaftNode implements AutoCloseable {
   }
 
   private void startServer() {
+    RatisSettings.requireUsable(options.directory());
     List<String> founders = directory.prepare(this::peer);
     if (options.transport() instanceof RaftTransport.Tcp tcp) {
       BindCheck.check(tcp.bind());

@@ -7,8 +7,10 @@ import io.swarm4j.raft.internal.ratis.Appenders;
 import io.swarm4j.raft.internal.ratis.LeaderCallInterceptor;
 import io.swarm4j.raft.internal.ratis.StaleVoters;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
+import io.swarm4j.store.file.StorageException;
 import io.swarm4j.store.internal.HeapShare;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ThreadFactory;
@@ -69,6 +71,16 @@ final class RatisSettings {
   private static final Duration MAX_SILENCE_OF_A_NEWCOMER = Duration.ofSeconds(5);
 
   private RatisSettings() {}
+
+  /** Refuses a path that Ratis would split into a list of directories. */
+  static void requireUsable(Path directory) {
+    if (directory.toAbsolutePath().toString().contains(",")) {
+      throw new StorageException(
+          "a manager cannot keep its log in "
+              + directory.toAbsolutePath()
+              + ", because that path contains a comma; choose a data directory without one");
+    }
+  }
 
   static RaftProperties properties(RaftOptions options) {
     RaftProperties properties = new RaftProperties();

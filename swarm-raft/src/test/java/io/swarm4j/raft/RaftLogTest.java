@@ -56,6 +56,15 @@ class RaftLogTest {
   }
 
   @Test
+  void aDirectoryWithACommaIsRefusedWithTheRemedy() {
+    try (TestGroup misplaced = new TestGroup(directory.resolve("one,two"))) {
+      assertThatThrownBy(() -> misplaced.found("a"))
+          .hasMessageContainingAll("one,two", "choose a data directory without one");
+    }
+    assertThat(directory.resolve("one")).doesNotExist();
+  }
+
+  @Test
   void aManagerLeadsAtOnceWhenItIsAlone() throws Exception {
     group.found("a");
 
