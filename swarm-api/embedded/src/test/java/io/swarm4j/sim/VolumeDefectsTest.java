@@ -68,11 +68,16 @@ class VolumeDefectsTest extends DefectsContract {
                   "volume.internal.StopgapSlots",
                   "if (service != null && !stopgaps.isEmpty())",
                   "if (false)"),
-          named("a former stopgap hides the next one (522c16f37)", 2)
+          named("a former stopgap hides the next one (522c16f37)", 4)
               .edit(
                   "volume.internal.StopgapSlots",
                   "= of(tx, service.id());",
                   "= new TreeSet<>(RECORDS.get(tx, service.id(), List.of()));"),
+          named("a slot with a leftover copy is no stopgap (cea07f736)", 3)
+              .edit(
+                  "volume.internal.StopgapSlots",
+                  "|| waitingData.isBefore(born(tx, service, slot))",
+                  ""),
           named("a node does not know its claimed volumes (169337154)", 1)
               .edit("agent.internal.VolumeLedger", "? entry != null && entry.claimed()", "? false"),
           named("a node does not list its volumes after the upgrade (83cab6d87)", 5)
