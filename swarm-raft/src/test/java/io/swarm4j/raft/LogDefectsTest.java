@@ -46,7 +46,7 @@ class LogDefectsTest extends DefectsContract {
               .edit("raft.MetadataRepair", "if (!files.conflicting().isEmpty())", "if (false)"),
           named("a snapshot without its key prevents the start (d8a83e110)", 1)
               .edit(MACHINE, "if (!hasOtherVoters() || !snapshots.isIntact())", "if (true)"),
-          named("a key is deleted before its last entries (d8a83e110)", 13)
+          named("a key is deleted before its last entries (d8a83e110)", 14)
               .edit("raft.KeyRotation", "&& lastAppliedKey == vault.ring().newest()", ""),
           named("a snapshot whose key was deleted counts as damaged (d8a83e110)", 1)
               .edit("raft.FetchedKeys", "throw new KeysUnavailableException(number);", ""),
@@ -60,7 +60,7 @@ class LogDefectsTest extends DefectsContract {
                   "raft.internal.ratis.VoteFile",
                   "write(file, next.getTerm(),",
                   "write(file, stored.getTerm(),"),
-          named("a torn entry prevents the start", 14)
+          named("a torn entry prevents the start", 1)
               .edit("raft.OpenSegment", "&& !segment.isInterruptedWrite()", ""));
 
   private static final List<PlantedDefect> OF_A_GROUP =

@@ -317,8 +317,12 @@ final class RandomLeaders {
 
   /** Repeats a request while the disk is slow, and cuts the power. */
   private void repeatDuringSync(ModelLeader leader, Random details) {
+    // Several unsynced entries span a sector, so that the power failure can tear one of them.
+    for (int i = 0; i < 4; i++) {
+      leader.write();
+    }
     int from = commonLength(promised, leader.log);
-    int to = Math.min(leader.log.size(), from + 1 + details.nextInt(8));
+    int to = Math.min(leader.log.size(), from + 4 + details.nextInt(5));
     moves.add("slow disk");
     follower.cache.slowDown(Duration.ofMinutes(1));
     Sent first = send(leader, from, to);
