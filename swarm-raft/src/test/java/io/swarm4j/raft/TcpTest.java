@@ -203,10 +203,8 @@ class TcpTest {
       receiving.join();
       group.stop("c");
     }
-    long t0 = System.nanoTime(); // TMP
 
     group.start(at(freeAddress(), "c")).await("the snapshot", copy -> copy.has("large39"));
-    System.out.println("CAUGHT " + (System.nanoTime() - t0) / 1000000); // TMP
   }
 
   /** Counts a leader's heartbeats to two followers, without those that may be regular ones. */
