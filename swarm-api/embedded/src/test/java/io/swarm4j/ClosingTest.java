@@ -18,11 +18,11 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dataplane.LoopbackLease;
 import io.swarm4j.stream.LogQuery;
+import io.swarm4j.testing.LiveFolder;
 import io.swarm4j.testing.Surroundings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -184,12 +183,9 @@ class ClosingTest {
   @Test
   void tasksOfASwarmThatWasNotClosedAreListedAsFailed(@TempDir Path data, @TempDir Path copy)
       throws IOException {
-    try (Swarm swarm = running(swarm("crash").dataDirectory(data).start(), 2);
-        Stream<Path> files = Files.walk(data)) {
+    try (Swarm swarm = running(swarm("crash").dataDirectory(data).start(), 2)) {
       assertThat(swarm.services().tasks("db")).hasSize(2);
-      for (Path file : files.skip(1).filter(each -> !each.toString().contains("lock")).toList()) {
-        Files.copy(file, copy.resolve(data.relativize(file)));
-      }
+      LiveFolder.copyWithoutLocks(data, copy);
     }
 
     try (Swarm swarm = swarm("crash").dataDirectory(copy).start()) {

@@ -1,14 +1,11 @@
 package io.swarm4j.testing;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Searches files for data that must never be stored in clear text. */
 public final class ClearText {
@@ -18,28 +15,17 @@ public final class ClearText {
    * Returns the files below a directory that contain the given bytes. The search starts over if a
    * file disappears, because its content may have moved to another file.
    */
-  public static List<Path> filesWith(byte[] needle, Path directory) throws IOException {
+  public static List<Path> filesWith(byte[] needle, Path directory) {
     String wanted = new String(needle, StandardCharsets.ISO_8859_1);
-    while (true) {
-      try {
-        return search(wanted, directory);
-      } catch (NoSuchFileException gone) {
-        // A file has disappeared, such as a log segment that was closed.
-      } catch (UncheckedIOException gone) {
-        if (!(gone.getCause() instanceof NoSuchFileException)) {
-          throw gone;
-        }
-      }
-    }
+    return LiveFolder.scan(directory, () -> search(wanted, directory));
   }
 
   private static List<Path> search(String wanted, Path directory) throws IOException {
     List<Path> found = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(wanted)) {
-          found.add(file);
-        }
+    for (Path file : LiveFolder.paths(directory)) {
+      if (!Files.isDirectory(file)
+          && Files.readString(file, StandardCharsets.ISO_8859_1).contains(wanted)) {
+        found.add(file);
       }
     }
     return found;

@@ -6,13 +6,11 @@ import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.testing.ClearText;
 import io.swarm4j.testing.Feature;
-import java.io.IOException;
+import io.swarm4j.testing.LiveFolder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,13 +55,9 @@ class EncryptionTest {
   }
 
   private List<Path> snapshots() {
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files
-          .filter(file -> file.getFileName().toString().matches("snapshot\\.\\d+_\\d+"))
-          .toList();
-    } catch (IOException changedMeanwhile) {
-      return List.of();
-    }
+    return LiveFolder.files(directory).stream()
+        .filter(file -> file.getFileName().toString().matches("snapshot\\.\\d+_\\d+"))
+        .toList();
   }
 
   @Test

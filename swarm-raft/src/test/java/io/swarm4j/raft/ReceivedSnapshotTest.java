@@ -20,6 +20,7 @@ import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.store.seal.SealedState;
+import io.swarm4j.testing.LiveFolder;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.RealTime;
 import java.io.ByteArrayOutputStream;
@@ -190,7 +191,7 @@ class ReceivedSnapshotTest {
           if (step.contains(home + File.separator)) {
             synchronized (copies) {
               Path copy = directory.resolve("crash" + copies.size());
-              FileSteps.copyAsAfterCrash(home, copy);
+              LiveFolder.copy(home, copy);
               copies.add(copy);
             }
           }

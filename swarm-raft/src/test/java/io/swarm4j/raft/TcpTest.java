@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.raft.internal.ratis.Appenders;
+import io.swarm4j.testing.LiveFolder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -419,10 +419,10 @@ class TcpTest {
     assertThat(halfReceived("a")).isEmpty();
   }
 
-  private List<Path> halfReceived(String id) throws IOException {
-    try (Stream<Path> files = Files.walk(directory.resolve(id))) {
-      return files.filter(file -> file.getParent().toString().contains("snapshot-")).toList();
-    }
+  private List<Path> halfReceived(String id) {
+    return LiveFolder.files(directory.resolve(id)).stream()
+        .filter(file -> file.getParent().toString().contains("snapshot-"))
+        .toList();
   }
 
   @Test

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.swarm4j.testing.LiveFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
@@ -68,7 +69,7 @@ final class WriteCache extends TurboFilter implements AutoCloseable {
    * @param tears whether the first unsynced sector reaches the disk
    */
   synchronized boolean copyAsAfterPowerFailure(Path directory, Path copy, boolean tears) {
-    FileSteps.copyAsAfterCrash(directory, copy);
+    LiveFolder.copy(directory, copy);
     if (segment == null) {
       return false;
     }

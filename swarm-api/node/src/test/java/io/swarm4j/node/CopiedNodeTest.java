@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.testing.LiveFolder;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,15 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CopiedNodeTest {
   @TempDir Path root;
 
-  private void copyWorker() throws IOException {
-    Path copy = Files.createDirectory(root.resolve("copy"));
-    try (Stream<Path> files = Files.list(root.resolve("w1"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        if (!file.getFileName().toString().startsWith("lock")) {
-          Files.copy(file, copy.resolve(file.getFileName()));
-        }
-      }
-    }
+  private void copyWorker() {
+    LiveFolder.copyWithoutLocks(root.resolve("w1"), root.resolve("copy"));
   }
 
   private static void await(BooleanSupplier condition) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.Records;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.testing.LiveFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -181,11 +182,9 @@ class LastGoodCopyTest {
   void managerWithoutALeaderWritesNoBackupIfItCannotReadItsLog() throws IOException {
     cluster.startAll().forEach(SwarmNode::close);
     SwarmNode alone = cluster.start(2);
-    try (Stream<Path> files = Files.walk(cluster.directory(2))) {
-      for (Path each : files.filter(Files::isRegularFile).toList()) {
-        if (each.getParent().endsWith("sm") || each.getFileName().toString().startsWith("log_")) {
-          Files.writeString(each, "these bytes are neither a snapshot nor a segment");
-        }
+    for (Path each : LiveFolder.files(cluster.directory(2))) {
+      if (each.getParent().endsWith("sm") || each.getFileName().toString().startsWith("log_")) {
+        Files.writeString(each, "these bytes are neither a snapshot nor a segment");
       }
     }
 

@@ -32,6 +32,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.stream.LogGap;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.testing.Feature;
+import io.swarm4j.testing.LiveFolder;
 import io.swarm4j.testing.Mounts;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.internal.Failures;
@@ -46,7 +47,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -176,7 +176,7 @@ class ManagersTest {
     Logger logger = (Logger) LoggerFactory.getLogger(ManagerRpcService.class);
     logger.addAppender(log);
 
-    copy(root.resolve("x2"), root.resolve("copy"));
+    LiveFolder.copyWithoutLocks(root.resolve("x2"), root.resolve("copy"));
     nodes.own(nodes.builder("copy").listen("127.0.0.2:0").start());
 
     assertThat(refused)
@@ -185,18 +185,6 @@ class ManagersTest {
         .contains("another process holds a session as node " + second.id());
     logger.detachAppender(log);
     assertThat(first.swarm().view().node(second.id()).manager()).isEqualTo(before);
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Path target = to.resolve(from.relativize(file).toString());
-        Files.createDirectories(target.getParent());
-        if (!file.getFileName().toString().contains("lock")) {
-          Files.copy(file, target);
-        }
-      }
-    }
   }
 
   @Test

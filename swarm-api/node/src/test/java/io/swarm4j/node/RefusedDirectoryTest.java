@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.testing.LiveFolder;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,8 +40,8 @@ class RefusedDirectoryTest {
 
   static final class Probe {
     public static void main(String[] args) throws IOException {
-      try (Stream<Path> files = Files.walk(Path.of(args[0]))) {
-        for (Path file : files.filter(each -> each.toString().endsWith("lock")).toList()) {
+      for (Path file : LiveFolder.files(Path.of(args[0]))) {
+        if (file.toString().endsWith("lock")) {
           try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             System.out.println((channel.tryLock() == null ? "locked: " : "free: ") + file);
           }

@@ -9,6 +9,7 @@ import io.swarm4j.node.SwarmNodeBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -139,6 +140,11 @@ final class MemberApplication {
           .mapToLong(name -> Long.parseLong(name.substring(name.indexOf('_') + 1)))
           .max()
           .orElse(-1);
+    } catch (UncheckedIOException failed) {
+      if (failed.getCause() instanceof NoSuchFileException) {
+        return newestSnapshot(); // The running member has renamed a file during the walk.
+      }
+      throw failed;
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

@@ -45,6 +45,7 @@ import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
+import io.swarm4j.testing.LiveFolder;
 import io.swarm4j.testing.Mounts;
 import io.swarm4j.time.AdjustableTime;
 import io.swarm4j.time.Chance;
@@ -71,7 +72,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -533,14 +533,7 @@ class IntrudersTest {
     log.start();
     Logger logger = (Logger) LoggerFactory.getLogger(SessionCalls.class);
     logger.addAppender(log);
-    Path copy = Files.createDirectory(root.resolve("copy"));
-    try (Stream<Path> files = Files.list(root.resolve("w1"))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        if (!file.getFileName().toString().startsWith("lock")) {
-          Files.copy(file, copy.resolve(file.getFileName()));
-        }
-      }
-    }
+    LiveFolder.copyWithoutLocks(root.resolve("w1"), root.resolve("copy"));
 
     nodes.start("copy");
 
