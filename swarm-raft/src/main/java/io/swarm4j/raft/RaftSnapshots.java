@@ -121,6 +121,10 @@ final class RaftSnapshots implements AutoCloseable {
   private long earlyThreshold;
   private Instant nextEarlySnapshot;
   private boolean writing;
+
+  /** Whether a snapshot was requested after the latest one had begun. */
+  private boolean requestedSinceStart;
+
   private boolean closed;
 
   /**
@@ -304,6 +308,7 @@ final class RaftSnapshots implements AutoCloseable {
       if (ThreadStarts.tryStart(threads.newThread(work))) {
         writing = true;
         bytesSince = 0;
+        requestedSinceStart = false;
       }
     } else if (compactFrom != null
         && hasCome(compactFrom)
@@ -323,7 +328,7 @@ final class RaftSnapshots implements AutoCloseable {
   /** Sets the thresholds for the next snapshot, based on the size of the last snapshot. */
   private void schedule(long size) {
     lastSize = size;
-    due = Math.max(after, size);
+    due = requestedSinceStart ? 0 : Math.max(after, size);
     earlyThreshold = Math.max(after / EARLY_THRESHOLD_DIVISOR, size / EARLY_SIZE_DIVISOR);
   }
 
@@ -333,9 +338,13 @@ final class RaftSnapshots implements AutoCloseable {
         clock.get().plus(share.compareTo(EARLY_MIN_INTERVAL) > 0 ? share : EARLY_MIN_INTERVAL);
   }
 
-  /** Makes the next applied entry trigger a snapshot. */
+  /**
+   * Makes the next applied entry trigger a snapshot. A snapshot that is being written does not
+   * count, because it has an earlier state and may use an earlier key.
+   */
   synchronized void requestSnapshot() {
     due = 0;
+    requestedSinceStart = true;
   }
 
   /**

@@ -38,9 +38,11 @@ class RaftSnapshotsTest {
   private static final class HeldReplica implements Log.Replica {
     final CountDownLatch asked = new CountDownLatch(1);
     final CountDownLatch released = new CountDownLatch(1);
+    volatile Thread reader;
 
     @Override
     public View state() {
+      reader = Thread.currentThread();
       asked.countDown();
       try {
         released.await();
@@ -156,6 +158,26 @@ class RaftSnapshotsTest {
         assertThat(after.newestIndex()).isEqualTo(1);
       }
     }
+  }
+
+  @Test
+  void aSnapshotThatIsRequestedDuringAnotherFollowsIt(@TempDir Path folder) throws Exception {
+    HeldReplica first = new HeldReplica();
+    HeldReplica second = new HeldReplica();
+    second.released.countDown();
+    try (RaftStorage raft = storage(folder);
+        RaftSnapshots rare = snapshots(8_000)) {
+      rare.open(raft);
+      rare.applied(TermIndex.valueOf(1, 1), 0, 8_000, first);
+      first.asked.await();
+      rare.requestSnapshot();
+      first.released.countDown();
+      first.reader.join();
+
+      rare.applied(TermIndex.valueOf(1, 2), 0, 10, second);
+    }
+
+    assertThat(second.asked.getCount()).isZero();
   }
 
   @Test
