@@ -25,7 +25,8 @@ module io.swarm4j.core {
       io.swarm4j.network,
       io.swarm4j.node,
       io.swarm4j.process,
-      io.swarm4j.programs;
+      io.swarm4j.programs,
+      io.swarm4j.spring;
   exports io.swarm4j.agent.protocol to
       io.swarm4j,
       io.swarm4j.node;
@@ -110,5 +111,6 @@ module io.swarm4j.core {
       io.swarm4j.node,
       io.swarm4j.process,
       io.swarm4j.programs,
-      io.swarm4j.raft;
+      io.swarm4j.raft,
+      io.swarm4j.spring;
 }

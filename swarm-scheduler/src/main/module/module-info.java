@@ -7,5 +7,6 @@ module io.swarm4j.scheduler {
 
   exports io.swarm4j.scheduler;
   exports io.swarm4j.scheduler.internal to
-      io.swarm4j;
+      io.swarm4j,
+      io.swarm4j.node;
 }

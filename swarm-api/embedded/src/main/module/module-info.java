@@ -16,7 +16,8 @@ module io.swarm4j {
   exports io.swarm4j.internal.api to
       io.swarm4j.engine,
       io.swarm4j.micrometer,
-      io.swarm4j.node;
+      io.swarm4j.node,
+      io.swarm4j.server;
   exports io.swarm4j.internal.assembly to
       io.swarm4j.node;
   exports io.swarm4j.internal.jobs to
@@ -33,7 +34,8 @@ module io.swarm4j {
       io.swarm4j.node,
       io.swarm4j.process,
       io.swarm4j.programs,
-      io.swarm4j.server;
+      io.swarm4j.server,
+      io.swarm4j.spring;
 
   uses io.swarm4j.StandIn;
   uses io.swarm4j.internal.ContainerRuntimes.Provider;

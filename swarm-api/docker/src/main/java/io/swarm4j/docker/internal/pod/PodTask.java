@@ -25,7 +25,6 @@ import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.ComposeProject;
-import io.swarm4j.store.history.Step;
 import io.swarm4j.time.internal.Callbacks;
 import java.io.IOException;
 import java.net.ConnectException;
