@@ -2,12 +2,14 @@ package io.swarm4j.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import io.swarm4j.Records;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.SwarmException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +38,7 @@ class RehearsalTest {
     original = nodes.own(nodes.builder("m1").listen(addresses.get(0)).start());
     original.init();
     worker = nodes.worker(original, "w1");
+    awaitStoredGroup(original.member().manager().group().groupId());
     original.swarm().records("note", Records.Codec.TEXT).put("kept", "1");
     original.swarm().services().create(TestNodes.idle("web", 2));
     original.swarm().services().awaitConverged("web", TestNodes.LIMIT);
@@ -126,6 +129,7 @@ class RehearsalTest {
         nodes.own(
             nodes.builder("w1").managers(List.of(restored.address())).followGroup(second).start());
     TestCluster.await(following::isReady, following::troubles);
+    awaitStoredGroup(second);
     following.close();
     restored.close();
 
@@ -133,7 +137,15 @@ class RehearsalTest {
     SwarmNode returning = nodes.own(nodes.builder("w1").followGroup(first).start());
 
     TestCluster.await(returning::isReady, returning::troubles);
-    assertThat(root.resolve("w1/raft-group")).content().contains(first).doesNotContain(second);
+    awaitStoredGroup(first);
+    assertThat(root.resolve("w1/raft-group")).content().doesNotContain(second);
+  }
+
+  /** Waits for the worker to store its group, which it may do after it has become ready. */
+  private void awaitStoredGroup(String group) {
+    File file = root.resolve("w1/raft-group").toFile();
+    TestCluster.await(
+        () -> file.exists() && contentOf(file).contains(group), () -> file + " lacks " + group);
   }
 
   @Test

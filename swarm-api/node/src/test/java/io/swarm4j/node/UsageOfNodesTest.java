@@ -63,6 +63,10 @@ class UsageOfNodesTest {
       echo(new Socket(published.getHost(), published.getPort()));
       follower.services().scale("web", 0);
       assertThat(leader.swarm().await(view -> view.tasks().isEmpty(), LIMIT)).isTrue();
+      // A load balancer's count can reach the leader with a later heartbeat.
+      TestCluster.await(
+          () -> follower.services().usage("web").total().connections() >= 2,
+          () -> follower.services().usage("web"));
 
       for (Swarm manager : List.of(follower, leader.swarm())) {
         UsageReport report = manager.services().usage("web");
