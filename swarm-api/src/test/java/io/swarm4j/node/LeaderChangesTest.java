@@ -8,9 +8,8 @@ import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.testing.PortRange;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +66,7 @@ class LeaderChangesTest {
     for (SwarmNode other : others) {
       other.join(first.joinToken(Node.NodeRole.MANAGER), first.address());
     }
-    int port = freePort();
+    int port = PortRange.freePort();
     first
         .swarm()
         .services()
@@ -104,12 +103,6 @@ class LeaderChangesTest {
     socket.setSoTimeout(10_000);
     socket.getOutputStream().write('x');
     return socket.getInputStream().read() == 'x';
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return probe.getLocalPort();
-    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.raft.internal.ratis.Appenders;
 import io.swarm4j.testing.LiveFolder;
+import io.swarm4j.testing.PortRange;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -46,10 +47,8 @@ class TcpTest {
     group.close();
   }
 
-  private static InetSocketAddress freeAddress() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new InetSocketAddress("127.0.0.1", probe.getLocalPort());
-    }
+  private static InetSocketAddress freeAddress() {
+    return new InetSocketAddress("127.0.0.1", PortRange.freePort());
   }
 
   /**

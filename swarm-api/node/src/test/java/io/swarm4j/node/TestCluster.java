@@ -6,10 +6,9 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.LocalFiles;
+import io.swarm4j.testing.PortRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,21 +43,10 @@ public final class TestCluster implements AutoCloseable {
   public static List<String> freeAddresses(int count) {
     List<String> found = new ArrayList<>();
     while (found.size() < count) {
-      int port = PortRange.next();
-      if (isFree(port) && isFree(port + 1)) {
-        found.add("127.0.0.1:" + port);
-      }
+      found.add("127.0.0.1:" + PortRange.freePort());
     }
     found.sort(null);
     return found;
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return probe.isBound();
-    } catch (IOException taken) {
-      return false;
-    }
   }
 
   SwarmNodeBuilder builder(int member) {

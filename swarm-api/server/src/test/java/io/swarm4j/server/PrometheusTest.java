@@ -10,11 +10,11 @@ import io.swarm4j.engine.MonitorApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.testing.PortRange;
 import io.swarm4j.testing.Surroundings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -63,14 +63,8 @@ class PrometheusTest {
     return resource;
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return probe.getLocalPort();
-    }
-  }
-
   private void start(String configuration) throws IOException {
-    port = freePort();
+    port = PortRange.freePort();
     Process process =
         new ProcessBuilder(
                 PROGRAM.toString(),

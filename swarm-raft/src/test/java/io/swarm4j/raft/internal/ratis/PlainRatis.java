@@ -73,8 +73,13 @@ final class PlainRatis implements AutoCloseable {
 
   /** Adds members to the group. */
   PlainRatis of(String... ids) throws IOException {
+    // All ports stay bound until the last is chosen, so that no two members get the same one.
+    List<ServerSocket> ports = new ArrayList<>();
     for (String id : ids) {
-      reserve(id).close();
+      ports.add(reserve(id));
+    }
+    for (ServerSocket port : ports) {
+      port.close();
     }
     return this;
   }

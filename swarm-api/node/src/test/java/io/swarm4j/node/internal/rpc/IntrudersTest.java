@@ -47,6 +47,7 @@ import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.testing.LiveFolder;
 import io.swarm4j.testing.Mounts;
+import io.swarm4j.testing.PortRange;
 import io.swarm4j.time.AdjustableTime;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
@@ -668,7 +669,7 @@ class IntrudersTest {
     CertificateAuthority own = SwarmAuthority.signer(authority(), time);
     NodeCredentials credentials =
         credentials(own, identity(manager.id(), NodeRole.MANAGER), Duration.ofDays(1));
-    HostPort address = new HostPort("127.0.0.1", freePort());
+    HostPort address = new HostPort("127.0.0.1", PortRange.freePort());
     AtomicBoolean member = new AtomicBoolean(true);
     KeyRing keys = KeyRing.create(Chance.secure());
     Path directory = root.resolve("log");
@@ -696,12 +697,6 @@ class IntrudersTest {
     member.set(false);
 
     assertThat(isLetIn(context, address)).isFalse();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return probe.getLocalPort();
-    }
   }
 
   @Test
