@@ -401,11 +401,12 @@ public final class Dispatcher implements Reconciler {
     handover = new UsageHandover(loop, Objects.requireNonNull(controlLoop), streams, ledger);
     ledger.begin(newControl, tx);
     TaskGrants.tidy(tx);
-    recovery.begin(tx);
+    List<NodeId> down = recovery.begin(tx);
     StorageClaims.releaseRemovedNodes(tx);
     LanClaims.releaseRemovedNodes(tx);
     leases.begin(newControl, controlLoop, fencing(newControl, tx), tx);
     liveness.begin(newControl, Objects.requireNonNull(controlLoop), tx);
+    down.forEach(node -> liveness.awaitDownNode(node, later -> recovery.giveUp(later, node)));
   }
 
   /** Returns the manager's fencing, or one that waits for a leader with a fence command. */

@@ -43,18 +43,29 @@ final class GroupChanges {
    * method schedules {@code giveUp}, which must ask again.
    */
   boolean defer(Control control, Node node, Consumer<Transaction> giveUp) {
-    MonotonicTime called = calledAt.get(node.id());
-    if (called == null || node.status().state() != Node.NodeState.UNKNOWN) {
+    return node.status().state() == Node.NodeState.UNKNOWN && defer(control, node.id(), giveUp);
+  }
+
+  private boolean defer(Control control, NodeId node, Consumer<Transaction> giveUp) {
+    MonotonicTime called = calledAt.get(node);
+    if (called == null) {
       return false;
     }
     MonotonicTime now = MonotonicTime.now(loop);
-    MonotonicTime deadline = deadlines.computeIfAbsent(node.id(), id -> now.plus(LONGEST_WAIT));
+    MonotonicTime deadline = deadlines.computeIfAbsent(node, id -> now.plus(LONGEST_WAIT));
     Duration rest = Collections.min(List.of(now.until(deadline), now.until(called.plus(MEMORY))));
     if (rest.compareTo(Duration.ZERO) <= 0) {
       return false;
     }
     control.after(rest, giveUp);
     return true;
+  }
+
+  /** Calls {@code giveUp} now, or later if the leader keeps waiting for the node. */
+  void whenOver(Control control, NodeId node, Transaction tx, Consumer<Transaction> giveUp) {
+    if (!defer(control, node, later -> whenOver(control, node, later, giveUp))) {
+      giveUp.accept(tx);
+    }
   }
 
   void forget(NodeId worker) {

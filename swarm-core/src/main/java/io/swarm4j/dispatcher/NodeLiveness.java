@@ -576,6 +576,19 @@ final class NodeLiveness {
   }
 
   /**
+   * Calls {@code giveUp} when a node that is already down has had as much time to register with
+   * this leader as any other node.
+   */
+  void awaitDownNode(NodeId id, Consumer<Transaction> giveUp) {
+    Control leading = Objects.requireNonNull(control);
+    reconnectGrace.await(
+        leading,
+        id,
+        grace(ReconnectGrace.ELECTION_BEATS),
+        tx -> groupChanges.whenOver(leading, id, tx, giveUp));
+  }
+
+  /**
    * Sets the state of the nodes that were connected to the previous leader to {@code UNKNOWN}. If
    * {@code tx} reaches its size limit first, this method requests another transaction for the
    * remaining nodes.

@@ -16,8 +16,8 @@ import java.util.Objects;
  * of changes that the swarm has lost.
  *
  * @param gaps the skipped ranges, oldest first
- * @param awaitsNodes whether some node has neither registered nor been marked as down since the
- *     latest restore
+ * @param awaitsNodes whether some node has neither registered nor timed out since the latest
+ *     restore
  */
 public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
   /** The feature level from which lost revisions are stored. */
@@ -54,7 +54,7 @@ public record LostRevisions(List<Gap> gaps, boolean awaitsNodes) {
     return new LostRevisions(gaps, true).record(new Meta(revision, now, now));
   }
 
-  /** Records that every node has registered or is down. */
+  /** Records that every node has registered or timed out. */
   public static void stopAwaitingNodes(Transaction tx) {
     tx.put(
         new LostRevisions(of(tx).gaps(), false)

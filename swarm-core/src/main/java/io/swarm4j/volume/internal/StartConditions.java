@@ -63,7 +63,7 @@ final class StartConditions {
       return new Hold(
           "the swarm was restored, and another node may have a newer copy of volume "
               + name.source()
-              + "; the task starts when each node has registered or is down",
+              + "; the task starts when each node has registered or timed out",
           seen);
     }
     String obstacle = data.obstacle(state, task.nodeId());

@@ -42,20 +42,38 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VolumeRecovery {
   private final Set<NodeId> awaited = new LinkedHashSet<>();
+
+  /** The nodes that are down according to the restored state, although they may have returned. */
+  private final Set<NodeId> formerlyDown = new LinkedHashSet<>();
+
   private boolean recovering;
 
-  /** Begins a term of leadership. */
-  public void begin(State state) {
+  /**
+   * Begins a term of leadership, and returns the awaited nodes that are already down. The leader
+   * has no timeout for such a node, so the caller must {@linkplain #giveUp end} the wait.
+   */
+  public List<NodeId> begin(State state) {
     awaited.clear();
+    formerlyDown.clear();
     recovering = LostRevisions.of(state).awaitsNodes();
     if (recovering) {
-      state.nodes().forEach(node -> awaited.add(node.id()));
+      for (Node node : state.nodes()) {
+        (node.status().state() == Node.NodeState.DOWN ? formerlyDown : awaited).add(node.id());
+      }
     }
+    return List.copyOf(formerlyDown);
   }
 
-  /** Lets tasks that require their data start, once each node has registered or is down. */
+  /** Stops waiting for a node that was down at the start of the term, and has not registered. */
+  public void giveUp(Transaction tx, NodeId node) {
+    formerlyDown.remove(node);
+    finishIfComplete(tx);
+  }
+
+  /** Lets tasks that require their data start, once each node has registered or timed out. */
   public void finishIfComplete(Transaction tx) {
     if (recovering
+        && formerlyDown.stream().allMatch(node -> tx.node(node) == null)
         && awaited.stream()
             .map(tx::node)
             .allMatch(node -> node == null || node.status().state() == Node.NodeState.DOWN)) {
@@ -72,6 +90,7 @@ public final class VolumeRecovery {
    */
   public void registered(Transaction tx, Node node, @Nullable Payload ledger, List<TaskId> live) {
     awaited.remove(node.id());
+    formerlyDown.remove(node.id());
     List<Gap> gaps = LostRevisions.of(tx).gaps();
     VolumeManifest manifest =
         ledger == null || gaps.isEmpty()
