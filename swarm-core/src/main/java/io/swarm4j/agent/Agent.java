@@ -10,11 +10,13 @@ import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.BrokenNotice;
+import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.time.Chance;
@@ -24,6 +26,7 @@ import io.swarm4j.time.internal.Callbacks;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -70,6 +73,9 @@ public final class Agent implements AutoCloseable {
 
   private static final Duration NOTICE_POLL = Duration.ofMillis(50);
 
+  private static final String WITHDRAWN =
+      "the node had stopped the task before it was assigned again";
+
   private final NodeId node;
   private final Runtime runtime;
   private final Loop loop;
@@ -85,6 +91,12 @@ public final class Agent implements AutoCloseable {
 
   /** The tasks that the leader has withdrawn, and that may still write to their storage. */
   private final Set<TaskId> withdrawnWriters = new LinkedHashSet<>();
+
+  /**
+   * The latest assignment of each withdrawn writer that the leader has assigned again. A restored
+   * swarm does that with a task that was still pending at the time of the backup.
+   */
+  private final Map<TaskId, Assignment> reassigned = new HashMap<>();
 
   private final CompletableFuture<Void> adoption = new CompletableFuture<>();
 
@@ -435,23 +447,7 @@ public final class Agent implements AutoCloseable {
       if (message.complete()) {
         removeAllBut(message.updates());
       }
-      for (Assignment assignment : message.updates()) {
-        networks.put(assignment.task().id(), assignment.networks());
-        TaskRun run = runs.get(assignment.task().id());
-        if (run == null && !assignment.task().state().isTerminal()) {
-          run = new TaskRun(Agent.this, loop, assignment.task().id());
-          runs.put(run.id(), run);
-          if (!assignment.task().state().isBefore(TaskState.STARTING)) {
-            run.markLost(assignment);
-          }
-        }
-        if (run != null) {
-          run.update(assignment);
-          fencing.assigned(run);
-          recorded(run.id(), assignment.task().status());
-        }
-        listener.assigned(assignment, run == null ? assignment.task().status() : run.status());
-      }
+      message.updates().forEach(Agent.this::assign);
       message.removals().forEach(Agent.this::remove);
       if (message.complete()) {
         listener.inReach(true);
@@ -502,6 +498,30 @@ public final class Agent implements AutoCloseable {
     return expelled;
   }
 
+  private void assign(Assignment assignment) {
+    Task task = assignment.task();
+    networks.put(task.id(), assignment.networks());
+    TaskRun run = runs.get(task.id());
+    if (run == null && withdrawnWriters.contains(task.id())) {
+      reassigned.put(task.id(), assignment); // The task still has its former container.
+    } else if (run == null && !task.state().isTerminal()) {
+      run = new TaskRun(this, loop, task.id());
+      runs.put(run.id(), run);
+      if (reporter.isPending(task.id())) {
+        // The leader will receive the end of the former container, so no other may start.
+        run.markLost(assignment, WITHDRAWN);
+      } else if (!task.state().isBefore(TaskState.STARTING)) {
+        run.markLost(assignment, FormerTexts.NODE_RESTARTED);
+      }
+    }
+    if (run != null) {
+      run.update(assignment);
+      fencing.assigned(run);
+      recorded(run.id(), task.status());
+    }
+    listener.assigned(assignment, run == null ? task.status() : run.status());
+  }
+
   private void removeAllBut(List<Assignment> assignments) {
     Set<TaskId> wanted = new HashSet<>();
     assignments.forEach(assignment -> wanted.add(assignment.task().id()));
@@ -516,6 +536,7 @@ public final class Agent implements AutoCloseable {
   private void remove(TaskId id) {
     TaskRun run = runs.remove(id);
     networks.remove(id);
+    reassigned.remove(id);
     boolean unreported = reporter.forget(id);
     listener.removed(id);
     if (run != null) {
@@ -547,6 +568,10 @@ public final class Agent implements AutoCloseable {
         () -> {
           withdrawnWriters.remove(run.id());
           reporter.add(run.id(), TaskStatus.of(TaskState.SHUTDOWN, loop.now(), "shutdown"));
+          Assignment again = reassigned.remove(run.id());
+          if (again != null) {
+            assign(again);
+          }
           reporter.scheduleReport();
         },
         loop);

@@ -104,6 +104,13 @@ final class StatusReporter {
     return unreported.remove(task) != null || hadProgress;
   }
 
+  /** Checks whether a task has a status that the leader has yet to acknowledge. */
+  boolean isPending(TaskId task) {
+    return unreported.containsKey(task)
+        || (unacknowledged != null
+            && unacknowledged.tasks().stream().anyMatch(each -> each.task().equals(task)));
+  }
+
   void forgetAll() {
     progress.clear();
     unreported.clear();

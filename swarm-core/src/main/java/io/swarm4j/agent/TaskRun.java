@@ -151,15 +151,14 @@ final class TaskRun {
   }
 
   /**
-   * Marks a task as ended because its container no longer exists after a restart of the node. The
-   * status names the node's restart as the cause, rather than a failure of the task. The task is
-   * not started again, because a task never runs twice. The leader creates a replacement instead.
+   * Marks a task as ended because its container no longer exists, as after a restart of the node.
+   * The status names the node as the cause, rather than a failure of the task. The task is not
+   * started again, because a task never runs twice. The leader creates a replacement instead.
    */
-  void markLost(Assignment latest) {
+  void markLost(Assignment latest, String detail) {
     assignment = latest;
     status = latest.task().status();
     if (latest.task().isDesiredAlive()) {
-      String detail = FormerTexts.NODE_RESTARTED;
       become(TaskState.FAILED, "started", detail, new Reason.NodeLost(agent.node(), detail));
     } else {
       become(
