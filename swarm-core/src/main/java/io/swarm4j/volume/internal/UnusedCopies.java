@@ -12,6 +12,7 @@ import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.VolumeIndex;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,7 +43,10 @@ final class UnusedCopies {
             .toList();
     CopyFacts facts = VolumeCopies.of(state, copy);
     Volume successor =
-        others.stream().filter(other -> hasMovedFrom(state, copy, other)).findFirst().orElse(null);
+        others.stream()
+            .filter(other -> hasMovedFrom(state, copy, other) || standsInFor(state, copy, other))
+            .findFirst()
+            .orElse(null);
     boolean left =
         successor != null || (facts.presence() != Presence.UNSEEN && isDeserted(state, copy));
     boolean diverged = !others.isEmpty() && facts.doubts().containsValue(CopyFacts.Doubt.DIVERGED);
@@ -93,6 +97,24 @@ final class UnusedCopies {
                         && (VolumeCopies.of(state, copy).useBy(claim) != null
                             || services(state, copy)
                                 .noneMatch(service -> writes(state, service, copy))));
+  }
+
+  /**
+   * Checks whether a restore has recovered a copy without the services that wrote to it, while
+   * another service keeps the data of the same slot number in another copy.
+   */
+  private static boolean standsInFor(State state, Volume copy, Volume other) {
+    CopyFacts facts = VolumeCopies.of(state, copy);
+    List<Claim> writers =
+        copy.claims().stream()
+            .filter(claim -> facts.isWriter(claim) && !ClaimLookup.isOfJob(state, copy, claim))
+            .toList();
+    return facts.recovered() > 0
+        && writers.stream()
+            .allMatch(claim -> state.in(copy.scope()).serviceNamed(claim.service()) == null)
+        && services(state, other).anyMatch(service -> writes(state, service, other))
+        && !Collections.disjoint(
+            VolumeCopies.writers(writers, facts), VolumeCopies.writers(state, other));
   }
 
   /** Checks whether a copy has lost the services that wrote to it, or is known to be outdated. */
