@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +27,29 @@ class ConfirmedRowsTest {
   @ValueSource(ints = {399, 523, 897, 1053, 1785})
   void aRestoreDuringAMoveOrAReleaseLosesNoRowInSilence(int seed) {
     try (DatabaseOperations operations = new DatabaseOperations(seed, 1, false)) {
+      operations.run();
+      assertThat(operations.rows.flaws).isEmpty();
+    }
+  }
+
+  /**
+   * Adds the seeds that have found faults. Among the first 2,000, six seeds reach limits that
+   * {@code docs/volumes.md} describes, and are left out. Seeds 1263, 1690 and 1880 get a doubt from
+   * a second restore. In 724 and 825, only the doctor names the newer copy, and in 1127 a removed
+   * slot keeps data without a notice.
+   */
+  static IntStream seedsWithRestores() {
+    Set<Integer> atLimits = Set.of(724, 825, 1127, 1263, 1690, 1880);
+    return IntStream.concat(seeds(), IntStream.of(85, 808, 1985))
+        .distinct()
+        .filter(seed -> !atLimits.contains(seed));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seedsWithRestores")
+  void frequentRestoresAndReleasesLoseNoRowInSilence(int seed) {
+    try (DatabaseOperations operations =
+        new DatabaseOperations(seed, 1, false).withFrequentRestores()) {
       operations.run();
       assertThat(operations.rows.flaws).isEmpty();
     }

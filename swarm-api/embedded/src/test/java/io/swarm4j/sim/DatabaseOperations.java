@@ -59,6 +59,7 @@ final class DatabaseOperations implements AutoCloseable {
   private final boolean hasPartitions;
   private final Map<String, Map<Held, Set<Integer>>> unmounted = new TreeMap<>();
   private View backup;
+  private boolean restoresOften;
 
   /** The volumes that a user has moved or given up since the backup. */
   private final Set<String> decided = new TreeSet<>();
@@ -97,6 +98,12 @@ final class DatabaseOperations implements AutoCloseable {
           .imageVolumes
           .put(ExpectedReports.IMAGE, List.of(ExpectedReports.IMAGE_VOLUME));
     }
+  }
+
+  /** Makes a third of the steps release a volume, restore the swarm or drain a node. */
+  DatabaseOperations withFrequentRestores() {
+    restoresOften = true;
+    return this;
   }
 
   void run() {
@@ -153,7 +160,8 @@ final class DatabaseOperations implements AutoCloseable {
 
   private void step(int number) {
     String node = any(WORKERS);
-    switch (chance.nextInt(hasPartitions ? 20 : 18)) {
+    boolean favored = restoresOften && chance.withProbability(0.35);
+    switch (favored ? any(List.of(15, 15, 16, 9)) : chance.nextInt(hasPartitions ? 20 : 18)) {
       case 0, 1 -> scale(database(), chance.nextInt(4));
       case 2, 3 -> {
         remove(database());

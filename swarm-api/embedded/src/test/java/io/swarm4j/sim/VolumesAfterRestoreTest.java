@@ -1,0 +1,127 @@
+package io.swarm4j.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Notice;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.store.View;
+import io.swarm4j.store.internal.OtherGroupCalls;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks that tasks find their data although the restored state is behind what the nodes know. */
+class VolumesAfterRestoreTest extends VolumeFixture {
+  /** Returns a backup in which w1 is down, and the database has yet to get a node. */
+  private View backUpBeforeTheFirstStart() {
+    cluster.powerOff("w1", false);
+    set("m1", Node.Availability.PAUSE);
+    set("w2", Node.Availability.PAUSE);
+    settle();
+    acme.services().create(DB);
+    View backup = cluster.view();
+    cluster.powerOn("w1");
+    settle();
+    assertThat(hosts("db")).containsExactly("w1");
+    return backup;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5, 20})
+  void aRestoredSwarmWaitsForANodeThatWasDownAtTheBackup(int secondsAway) {
+    View backup = backUpBeforeTheFirstStart();
+    cluster.powerOff("w1", false);
+
+    cluster.power().restore(backup);
+    sim.pass(Duration.ofSeconds(3));
+    set("w2", Node.Availability.ACTIVE);
+    sim.pass(Duration.ofSeconds(secondsAway));
+    cluster.powerOn("w1");
+    settle();
+
+    assertThat(hosts("db")).containsExactly("w1");
+
+    assertThat(disk("w2")).isEmpty();
+  }
+
+  @Test
+  void aRestoredSwarmWaitsLongerForSuchANodeWhileItCallsFromItsFormerGroup() {
+    View backup = backUpBeforeTheFirstStart();
+    NodeId holder = sim.swarm().nodes().get("w1").id();
+    cluster.powerOff("w1", false);
+
+    cluster.power().restore(backup);
+    sim.pass(Duration.ofSeconds(3));
+    set("w2", Node.Availability.ACTIVE);
+    for (int second = 0; second < 55; second += 5) {
+      OtherGroupCalls.report(cluster.machine("m1").manager.dispatcher(), holder);
+      sim.pass(Duration.ofSeconds(5));
+    }
+    cluster.powerOn("w1");
+    settle();
+
+    assertThat(hosts("db")).containsExactly("w1");
+  }
+
+  @Test
+  void aRestoredSwarmStopsWaitingForANodeThatStaysDown() {
+    createOn("w1", DB);
+    scale(0);
+    cluster.powerOff("w2", false);
+    settle();
+
+    cluster.power().restore(cluster.view());
+    sim.pass(Duration.ofSeconds(3));
+    acme.services().scale("db", 1);
+    sim.pass(Duration.ofSeconds(35));
+
+    assertThat(hosts("db")).containsExactly("w1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2_000, 7_999, 8_000, 8_001, 12_000})
+  void aTaskThatIsPendingInTheBackupNeverRunsBesideItself(int millisUntilAssigned) {
+    ConfirmedRows rows = new ConfirmedRows(sim, acme);
+    View backup = backUpBeforeTheFirstStart();
+    rows.tick();
+    cluster.powerOff("w2", false);
+
+    // The task stays pending until w2 registers, so w1 begins to stop its container.
+    cluster.power().restore(backup);
+    assertThat(sim.swarm().await(view -> isReady(view, "w1"), Duration.ofSeconds(20))).isTrue();
+    sim.pass(Duration.ofMillis(millisUntilAssigned));
+    cluster.powerOn("w2");
+    settle();
+
+    assertThat(rows.flaws).isEmpty();
+    assertThat(hosts("db")).containsExactly("w1");
+    assertThat(rows.running("w1")).hasSize(1);
+  }
+
+  @Test
+  void theCopyOfAServiceThatARestoreHasLostGetsANotice() {
+    createOn("w1", preferring(DB));
+    View backup = cluster.view();
+    cluster.powerOff("w1", false);
+    acme.services().remove("db");
+    createOn("w2", preferring(ServiceSpec.of("pg", "db").withVolume("data", "/data")));
+    cluster.powerOff("w2", false);
+    cluster.powerOn("w1");
+    restore(backup);
+    cluster.heal();
+    settle();
+
+    assertThat(hosts("db")).containsExactly("w1");
+    assertNotice(Notice.Kind.DATA_LEFT_BEHIND, "db", "volume data on node w2");
+  }
+
+  private static boolean isReady(View view, String hostname) {
+    return view.nodes().stream()
+        .anyMatch(
+            node ->
+                node.hostname().equals(hostname) && node.status().state() == Node.NodeState.READY);
+  }
+}
