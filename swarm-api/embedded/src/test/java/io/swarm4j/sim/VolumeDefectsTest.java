@@ -86,6 +86,15 @@ class VolumeDefectsTest extends DefectsContract {
                   "update -> update.task().state().isBefore(TaskState.STARTING)",
                   "update -> true"));
 
+  private static final List<PlantedDefect> IN_RESTORES =
+      List.of(
+          named("a restore does not wait for a node that was down at the backup (0f4e163f5)", 85)
+              .edit(RECOVERY, "? formerlyDown : awaited", "? awaited : awaited"),
+          named("a withdrawn task starts again beside its container (41558d410)", 808)
+              .edit("agent.Agent", "run == null && withdrawnWriters.contains(task.id())", "false"),
+          named("the copy of a service that a restore has lost gets no notice (67a26ce24)", 1985)
+              .edit("volume.internal.UnusedCopies", "|| standsInFor(state, copy, other)", ""));
+
   /** Runs {@link DatabaseOperations} without and with the database's neighbors. */
   public static final class Rows implements DefectSearch.Checker {
     @Override
@@ -105,6 +114,18 @@ class VolumeDefectsTest extends DefectsContract {
     }
   }
 
+  /** Runs {@link DatabaseOperations} with frequent restores and releases. */
+  public static final class Restores implements DefectSearch.Checker {
+    @Override
+    public List<String> check(int seed, Path folder) {
+      try (DatabaseOperations operations =
+          new DatabaseOperations(seed, 1, false).withFrequentRestores()) {
+        operations.run();
+        return operations.rows.flaws.entrySet().stream().map(Object::toString).toList();
+      }
+    }
+  }
+
   /** Runs {@link OutageOperations}. */
   public static final class Outages implements DefectSearch.Checker {
     @Override
@@ -117,6 +138,9 @@ class VolumeDefectsTest extends DefectsContract {
 
   @Override
   protected List<Findings> expected() {
-    return List.of(new Findings(new Rows(), DEFECTS), new Findings(new Outages(), IN_OUTAGES));
+    return List.of(
+        new Findings(new Rows(), DEFECTS),
+        new Findings(new Outages(), IN_OUTAGES),
+        new Findings(new Restores(), IN_RESTORES));
   }
 }
