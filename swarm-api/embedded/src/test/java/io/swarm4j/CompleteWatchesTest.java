@@ -3,6 +3,8 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.internal.SwarmInternals;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -86,6 +88,33 @@ class CompleteWatchesTest {
     time.advance(MOMENT);
 
     assertThat(reported).containsExactly("desk=removed", "desk=bob", "door=removed");
+  }
+
+  @Test
+  void anInternalWatchStartsOverIfASnapshotArrivesAfterItsView() {
+    long seen = managers.follower.knownView().revision();
+    atLeader.put("desk", "ann");
+    managers.installSnapshot();
+    time.advance(MOMENT);
+    ChangeFeed.Listener listener =
+        new ChangeFeed.Listener() {
+          @Override
+          public void changed(Commit commit, List<Change> changes) {
+            reported.add("changed");
+          }
+
+          @Override
+          public void lost(long revision) {
+            reported.add("lost " + revision);
+          }
+        };
+    assertThatThrownBy(() -> managers.follower.watch(seen, change -> true, listener))
+        .isInstanceOf(ConflictException.class);
+
+    SwarmInternals.follow(managers.follower, seen, change -> true, listener);
+    time.advance(MOMENT);
+
+    assertThat(reported).containsExactly("lost " + seen);
   }
 
   static Stream<Throwable> failures() {

@@ -8,7 +8,10 @@ import static io.swarm4j.architecture.Modules.all;
 import static io.swarm4j.architecture.Modules.packages;
 
 import com.tngtech.archunit.lang.ArchRule;
+import io.swarm4j.Swarm;
+import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.time.internal.Times;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +108,13 @@ class ArchitectureTest {
             .should()
             .callMethod(Times.class, "sleep", long.class)
             .because("all other code must also run on virtual time"),
+        noClasses()
+            .that()
+            .resideInAnyPackage(packages("engine", "node", "server", "micrometer", "spring"))
+            .should()
+            .callMethod(
+                Swarm.class, "watch", long.class, Predicate.class, ChangeFeed.Listener.class)
+            .because("a snapshot can discard the revision of a view; use SwarmInternals.follow"),
         Rules.onlyEligibilityDecidesPlacement(),
         Rules.engineLeavesTheJvmToItsHost());
   }

@@ -1,6 +1,7 @@
 package io.swarm4j.stream;
 
 import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
@@ -61,7 +62,13 @@ public final class LogBroker {
   }
 
   private AutoCloseable follow(LogReading reading, View view) {
-    return changes.get().watch(view.revision(), LogBroker::matters, loop, new Follower(reading));
+    Follower follower = new Follower(reading);
+    try {
+      return changes.get().watch(view.revision(), LogBroker::matters, loop, follower);
+    } catch (ConflictException gone) {
+      // The manager has installed a snapshot since the view, so the follower must start over.
+      return changes.get().follow(view.revision(), loop, follower);
+    }
   }
 
   private static boolean matters(Change change) {

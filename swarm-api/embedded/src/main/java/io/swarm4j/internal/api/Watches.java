@@ -4,6 +4,7 @@ import io.swarm4j.event.SwarmEvent;
 import io.swarm4j.internal.CallbackExecutor;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
@@ -100,11 +101,29 @@ public final class Watches {
   }
 
   /**
-   * Subscribes an internal listener to the changes that are committed after revision {@code after}
-   * and match the filter. The listener runs on the {@link #loop} and must not block.
+   * Subscribes a listener like {@link #listen}, but calls its method {@code lost} instead of
+   * throwing if the changes after that revision are gone. Even the revision of a view that was just
+   * taken can be gone, because the manager may have installed a snapshot since.
+   */
+  public AutoCloseable follow(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
+    return follow(after, filter, callbacks, listener);
+  }
+
+  private AutoCloseable follow(
+      long after, Predicate<Change> filter, Executor executor, ChangeFeed.Listener listener) {
+    try {
+      return state.watch(after, filter, executor, listener);
+    } catch (ConflictException gone) {
+      return state.follow(after, executor, listener);
+    }
+  }
+
+  /**
+   * Subscribes an internal listener like {@link #follow}. The listener runs on the {@link #loop}
+   * and must not block.
    */
   AutoCloseable watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
-    return state.watch(after, filter, loop, listener);
+    return follow(after, filter, loop, listener);
   }
 
   /**

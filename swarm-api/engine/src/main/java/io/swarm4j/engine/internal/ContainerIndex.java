@@ -2,6 +2,7 @@ package io.swarm4j.engine.internal;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.json.Digests;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
@@ -36,7 +37,7 @@ public final class ContainerIndex implements AutoCloseable, ChangeFeed.Listener 
     tasks.clear();
     view.tasks().forEach(this::add);
     revision = view.revision();
-    watch = swarm.watch(revision, change -> true, this);
+    watch = SwarmInternals.follow(swarm, revision, change -> true, this);
   }
 
   private void add(Task task) {

@@ -1,6 +1,7 @@
 package io.swarm4j.engine.internal.attachments;
 
 import io.swarm4j.Swarm;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -37,7 +38,9 @@ public final class StaleAttachmentSweeper implements AutoCloseable, ChangeFeed.L
   private synchronized void follow() {
     View view = swarm.knownView();
     view.tasks().forEach(task -> sweep(task, view));
-    watch = swarm.watch(view.revision(), change -> change.after() instanceof Task, this);
+    watch =
+        SwarmInternals.follow(
+            swarm, view.revision(), change -> change.after() instanceof Task, this);
   }
 
   private void sweep(Task task, View view) {

@@ -90,7 +90,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
 
   private synchronized void follow() {
     if (!closed) {
-      watch = whole.watches().listen(whole.known().revision(), change -> true, this);
+      watch = whole.watches().follow(whole.known().revision(), change -> true, this);
     }
   }
 

@@ -4,6 +4,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
@@ -41,7 +42,7 @@ final class ContainerExit implements ChangeFeed.Listener {
   private void follow() {
     View view = swarm.view();
     if (!check(view.task(last.id()))) {
-      AutoCloseable watch = swarm.watch(view.revision(), this::concerns, this);
+      AutoCloseable watch = SwarmInternals.follow(swarm, view.revision(), this::concerns, this);
       sink.whenEnded(() -> Closeables.quietly(watch));
     }
   }

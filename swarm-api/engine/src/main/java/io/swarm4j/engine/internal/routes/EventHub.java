@@ -4,6 +4,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.json.EventJson;
 import io.swarm4j.event.SwarmEvent;
+import io.swarm4j.internal.SwarmInternals;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -49,7 +50,7 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
 
   private synchronized void follow() {
     if (!closed && swarm != null) {
-      watch = swarm.watch(swarm.knownView().revision(), change -> true, this);
+      watch = SwarmInternals.follow(swarm, swarm.knownView().revision(), change -> true, this);
     }
   }
 
