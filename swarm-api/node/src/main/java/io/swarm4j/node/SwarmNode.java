@@ -460,7 +460,9 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Replaces the unlock key, and also the data key that encrypts the managers' log.
+   * Replaces the unlock key, and also the data key that encrypts the managers' log. The method
+   * waits up to five seconds until the new key opens this manager's files. The other managers
+   * follow a moment later, and one that is down needs the former key for its next start.
    *
    * @return the new unlock key
    * @throws ConflictException if {@link ClusterSpec#autoLock} is disabled
@@ -547,7 +549,13 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   private SwarmSecurity security() {
-    return new SwarmSecurity(host(), time());
+    return new SwarmSecurity(
+        host(),
+        time(),
+        key ->
+            Optional.ofNullable(member())
+                .map(MemberNode::manager)
+                .ifPresent(part -> part.awaitUnlockKey(key)));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Payload;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.RootChange;
@@ -24,14 +25,17 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and rotates the join tokens, the root certificate and the unlock key. A method that changes
  * the state blocks until the change is committed.
+ *
+ * @param awaitUnlockKey blocks until a key opens this manager's files
  */
-record SwarmSecurity(Host host, Time time) {
+record SwarmSecurity(Host host, Time time, Consumer<Payload> awaitUnlockKey) {
 
   private Cluster change(UnaryOperator<Cluster> change) {
     return host.join(host.submit(tx -> tx.put(change.apply(tx.cluster()))));
@@ -100,14 +104,18 @@ record SwarmSecurity(Host host, Time time) {
   }
 
   Optional<String> unlockKey() {
-    return Optional.ofNullable(host.view().cluster().unlockKey())
-        .map(key -> UnlockKey.of(key).text());
+    return Optional.ofNullable(host.view().cluster().unlockKey()).map(this::handOut);
   }
 
   String rotateUnlockKey() {
     UnlockKey fresh = UnlockKey.create(Chance.secure());
     change(with(fresh));
-    return fresh.text();
+    return handOut(fresh.payload());
+  }
+
+  private String handOut(Payload unlockKey) {
+    awaitUnlockKey.accept(unlockKey);
+    return UnlockKey.of(unlockKey).text();
   }
 
   private static UnaryOperator<Cluster> with(UnlockKey fresh) {

@@ -38,7 +38,6 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -274,7 +273,7 @@ class SwarmNodeTest {
     String key = manager.unlockKey().orElseThrow();
     manager.swarm().services().create(TestNodes.idle("web", 1));
     HostPort log = HostPort.parse(manager.swarm().view().node(manager.id()).manager().raft());
-    awaitLocked(manager, root.resolve("m1/raft"));
+    assertThat(KeyVault.isLocked(root.resolve("m1/raft"))).isTrue();
     manager.close();
     SwarmNode again = nodes.start("m1");
 
@@ -289,14 +288,6 @@ class SwarmNodeTest {
     again.unlock(key);
     assertThat(again.swarm().await(view -> view.serviceNamed("web") != null, TestNodes.LIMIT))
         .isTrue();
-  }
-
-  /** Waits until the log on disk is locked, which happens shortly after the state has changed. */
-  private static void awaitLocked(SwarmNode manager, Path log) {
-    for (int i = 0; i < 600 && !KeyVault.isLocked(log); i++) {
-      assertThat(manager.swarm().await(view -> false, Duration.ofMillis(100))).isFalse();
-    }
-    assertThat(KeyVault.isLocked(log)).isTrue();
   }
 
   @Test

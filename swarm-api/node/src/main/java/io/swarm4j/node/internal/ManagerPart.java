@@ -23,6 +23,7 @@ import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.Neighbours;
@@ -693,10 +694,13 @@ public final class ManagerPart implements AutoCloseable {
    * swarm's autolock key has changed. Until that change, the log's key could be read from the disk,
    * so it may have been exposed.
    */
-  private void renewDataKey() {
-    if (manager.isLeading()) {
-      var unused = rotateKeys();
-    }
+  private CompletionStage<?> renewDataKey() {
+    return manager.isLeading() ? rotateKeys() : CompletableFuture.completedFuture(null);
+  }
+
+  /** Blocks until an unlock key opens this manager's files, but for five seconds at most. */
+  public void awaitUnlockKey(Payload key) {
+    autolock.awaitKey(key);
   }
 
   /** Replaces the data key that encrypts new log entries. Only the leader can do this. */

@@ -3,7 +3,10 @@ package io.swarm4j.node.internal.pki;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Payload;
 import io.swarm4j.store.seal.UnlockKey;
+import io.swarm4j.time.internal.Callbacks;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * Keeps the encryption of a manager's keys on disk in line with the swarm's autolock setting.
  *
  * <p>While the manager replays its log, the state shows outdated unlock keys. The files are
- * therefore changed only after the manager has caught up. Except for {@link #finish}, all methods
- * must be called on the manager's loop.
+ * therefore changed only after the manager has caught up. Except for {@link #finish} and {@link
+ * #awaitKey}, all methods must be called on the manager's loop.
  */
 public final class AutolockReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(AutolockReconciler.class);
@@ -39,7 +42,9 @@ public final class AutolockReconciler {
   private final Manager manager;
   private final Disk disk;
   private final Supplier<CompletionStage<Void>> barrier;
-  private final Runnable changed;
+  private final Supplier<CompletionStage<?>> changed;
+  private final Map<CompletableFuture<Void>, Payload> awaitedKeys = new HashMap<>();
+  private CompletionStage<?> afterChange = CompletableFuture.completedFuture(null);
   private boolean current;
   private boolean busy;
   private boolean settled;
@@ -51,10 +56,14 @@ public final class AutolockReconciler {
    *
    * @param barrier returns a stage that completes once this manager has every entry that was
    *     committed before the call
-   * @param changed is called after the encryption of the manager's key files has changed
+   * @param changed is called after the encryption of the manager's key files has changed. {@link
+   *     #awaitKey} also waits for the stage that it returns
    */
   public AutolockReconciler(
-      Manager manager, Disk disk, Supplier<CompletionStage<Void>> barrier, Runnable changed) {
+      Manager manager,
+      Disk disk,
+      Supplier<CompletionStage<Void>> barrier,
+      Supplier<CompletionStage<?>> changed) {
     this.manager = manager;
     this.disk = disk;
     this.barrier = barrier;
@@ -108,12 +117,46 @@ public final class AutolockReconciler {
    * the manager stops immediately afterwards. This method must not be called on the manager's loop.
    */
   public void finish() {
+    await(
+        underWay,
+        "the autolock setting could not be applied to this manager's files; it will be applied at"
+            + " the next start");
+  }
+
+  /**
+   * Waits up to five seconds until an unlock key opens this manager's files. A user who receives a
+   * key may discard the former one. This method must not be called on the manager's loop.
+   */
+  public void awaitKey(Payload key) {
+    CompletableFuture<Void> applied = new CompletableFuture<>();
+    manager
+        .loop()
+        .execute(
+            () -> {
+              awaitedKeys.put(applied, key);
+              notifyWaiters();
+            });
+    await(
+        applied,
+        "this manager's files do not have the current unlock key yet; keep the former key");
+    applied.cancel(false);
+  }
+
+  private void notifyWaiters() {
+    awaitedKeys.forEach(
+        (applied, key) -> {
+          if (key.equals(settledOn)) {
+            Callbacks.whenComplete(afterChange, (done, failure) -> applied.complete(null));
+          }
+        });
+    awaitedKeys.keySet().removeIf(CompletableFuture::isDone);
+  }
+
+  private static void await(CompletableFuture<?> work, String warning) {
     try {
-      underWay.get(LAST_SECONDS, TimeUnit.SECONDS);
+      work.get(LAST_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException failed) {
-      LOG.warn(
-          "the autolock setting could not be applied to this manager's files; it will be applied at"
-              + " the next start");
+      LOG.warn(warning);
     } catch (InterruptedException hurry) {
       Thread.currentThread().interrupt();
     }
@@ -135,8 +178,9 @@ public final class AutolockReconciler {
     settled = true;
     settledOn = key;
     if (Boolean.TRUE.equals(news)) {
-      changed.run();
+      afterChange = changed.get();
     }
+    notifyWaiters();
     again();
   }
 
