@@ -67,8 +67,9 @@ class ModuleExportsTest {
 
   private static List<Artifact> artifacts() throws IOException {
     List<Artifact> artifacts = new ArrayList<>();
-    try (Stream<Path> folders =
-        Stream.concat(Files.list(Path.of("..")), Files.list(Path.of(".")))) {
+    try (Stream<Path> top = Files.list(Path.of(".."));
+        Stream<Path> nested = Files.list(Path.of("."))) {
+      Stream<Path> folders = Stream.concat(top, nested);
       for (Path folder : folders.filter(each -> Files.exists(each.resolve("pom.xml"))).toList()) {
         Matcher name = NAME.matcher(Files.readString(folder.resolve("pom.xml")));
         Path declaration = folder.resolve("src/main/module/module-info.java");
