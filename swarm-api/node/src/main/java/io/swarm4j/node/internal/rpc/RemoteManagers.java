@@ -98,6 +98,10 @@ public final class RemoteManagers implements Managers {
     ManagedChannel channel = client.open(address);
     Connection connection = new Connection(address, channel, receiver, closed);
     connection.start();
+    WorkerGroup guard = group;
+    if (guard != null) {
+      guard.connecting(address, () -> !connection.ended.get() && !connection.isEstablished());
+    }
     return connection;
   }
 

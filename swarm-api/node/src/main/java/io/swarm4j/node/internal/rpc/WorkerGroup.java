@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,12 @@ public final class WorkerGroup {
   public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** The time after which a manager that has not accepted a connection counts as silent. */
+  private static final Duration SILENT_AFTER = Duration.ofSeconds(3);
+
+  /** The time without a sign of its leader after which a worker looks past a silent manager. */
+  private static final Duration LEADERLESS_AFTER = Duration.ofSeconds(10);
 
   /** The parts of the node that this class uses. */
   public interface Node {
@@ -175,6 +182,40 @@ public final class WorkerGroup {
     own = group;
     conflict = null;
     node.store(group);
+  }
+
+  /**
+   * Asks the other managers for their group if a connection attempt gets no answer. A recovered
+   * leader waits only for workers that have called it. Trying the addresses of lost machines one
+   * after another could take longer than that leader waits for the first call.
+   *
+   * @param unanswered checks whether the attempt still waits for its connection
+   */
+  void connecting(HostPort manager, BooleanSupplier unanswered) {
+    loop.schedule(
+        SILENT_AFTER,
+        () -> {
+          if (unanswered.getAsBoolean()) {
+            lookPast(manager);
+          }
+        });
+  }
+
+  private synchronized void lookPast(HostPort silent) {
+    if (own == null || asking || ledAt.plus(LEADERLESS_AFTER).isAfter(MonotonicTime.now(loop))) {
+      return;
+    }
+    for (HostPort other : known.besides(silent)) {
+      var unused = node.ask(other).thenAcceptAsync(answer -> answeredBy(other, answer), loop);
+    }
+  }
+
+  private synchronized void answeredBy(HostPort manager, Leadership answer) {
+    if (own != null && !answer.group().equals(own)) {
+      refusedBy(manager, answer.group());
+    } else if (answer.leader() != null) {
+      leaderSeen();
+    }
   }
 
   /** Records that a manager of another group has refused the worker. */

@@ -86,6 +86,28 @@ class WorkerGroupTest implements WorkerGroup.Node {
   }
 
   @Test
+  void aWorkerFindsTheOtherGroupWhileItWaitsForASilentManager() {
+    time.advance(Duration.ofSeconds(30));
+    answer(COPY, "copy", COPY);
+
+    group.connecting(HostPort.parse(FIRST), () -> true);
+
+    assertThat(acceptsOthersAfter(4)).isTrue();
+    assertThat(known.all().get(0)).hasToString(COPY);
+  }
+
+  @Test
+  void aWorkerLooksPastAManagerOnlyIfItIsSilentAndTheLeaderIsLongGone() {
+    answer(COPY, "copy", COPY);
+    group.connecting(HostPort.parse(FIRST), () -> true);
+    time.advance(Duration.ofMinutes(1));
+    group.connecting(HostPort.parse(FIRST), () -> false);
+
+    assertThat(acceptsOthersAfter(5)).isFalse();
+    assertThat(group.conflict()).isEmpty();
+  }
+
+  @Test
   void aWorkerThatReachesOnlyAFollowerOfItsLeaderStays() {
     time.advance(Duration.ofMinutes(5));
     answer(SECOND, "own", FIRST);
