@@ -453,6 +453,20 @@
                   </oldVersion>
                 </configuration>
               </execution>
+              <execution>
+                <id>programs-of-0.11.0</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${releases}/0.11.0/api.jar</path>
+                    </file>
+                  </oldVersion>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -22,7 +22,7 @@ import java.util.zip.ZipInputStream;
  * @param version the version number, which is also the name of the resource directory
  */
 record Released(String version) {
-  static final Released LATEST = new Released("0.10.0");
+  static final Released LATEST = new Released("0.11.0");
 
   static List<Released> all() {
     return List.of(
@@ -35,6 +35,7 @@ record Released(String version) {
         new Released("0.7.0"),
         new Released("0.8.0"),
         new Released("0.9.0"),
+        new Released("0.10.0"),
         LATEST);
   }
 
@@ -82,6 +83,10 @@ record Released(String version) {
 
   static List<Released> sinceLevel10() {
     return sinceLevel(10);
+  }
+
+  static List<Released> sinceLevel11() {
+    return sinceLevel(11);
   }
 
   InputStream open(String name) {

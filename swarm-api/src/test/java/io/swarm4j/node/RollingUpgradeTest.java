@@ -211,7 +211,7 @@ class RollingUpgradeTest {
    */
   static List<String> releases() {
     return List.of(
-        System.getProperty("swarm4j.upgrade.from", Repetitions.of("0.10.0", "0.10.0,0.1.0"))
+        System.getProperty("swarm4j.upgrade.from", Repetitions.of("0.11.0", "0.11.0,0.1.0"))
             .split(","));
   }
 
