@@ -198,7 +198,7 @@ public final class EngineConnection implements AutoCloseable {
    * Lists the containers, networks or volumes that match a filter.
    *
    * @param path the path of the list, up to and including the {@code ?} or {@code &} of its query
-   * @throws DockerException if the engine refuses the request
+   * @throws DockerException if the engine refuses the request, or does not answer with a list
    */
   public List<JsonNode> list(String path, String filter, String value) {
     ObjectNode filters = JSON.createObjectNode();
@@ -206,6 +206,8 @@ public final class EngineConnection implements AutoCloseable {
     Answer answer = get(path + "filters=" + URLEncoder.encode(filters.toString(), UTF_8), Map.of());
     if (answer.status() != 200) {
       throw new DockerException(answer.json().toString(), answer.status());
+    } else if (!answer.json().isArray() && !answer.json().has("Volumes")) {
+      throw new DockerException("the answer to GET " + path + " is not a list", answer.status());
     }
     List<JsonNode> entries = new ArrayList<>();
     (answer.json().isArray() ? answer.json() : answer.json().path("Volumes")).forEach(entries::add);

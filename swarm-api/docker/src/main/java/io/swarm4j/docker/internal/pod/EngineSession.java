@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.pod;
 
+import com.github.dockerjava.api.exception.DockerException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -68,7 +69,7 @@ final class EngineSession implements AutoCloseable {
   private final Map<String, String> networks = new ConcurrentHashMap<>();
 
   /**
-   * Creates the anchor, starts it in the background, and removes the leftovers of dead sessions.
+   * Creates the anchor, starts it in the background, and removes the leftovers of dead sessions. They stay if the engine fails to list its objects.
    *
    * @param grace how long a session counts as alive without a connection to its owner
    */
@@ -93,8 +94,9 @@ final class EngineSession implements AutoCloseable {
     try {
       removeDeadSessions();
     } catch (RuntimeException failure) {
-      Closeables.undoAfter(failure, this::close);
-      throw failure;
+      LOG.warn(
+          "the leftovers of ended test runs stay until the next run, because the engine has not listed its objects: {}",
+          EngineFailures.text(failure));
     }
   }
 
@@ -134,7 +136,7 @@ final class EngineSession implements AutoCloseable {
 
   /** Returns the id of a running container of a service, or an empty result if there is none. */
   Optional<String> runningContainer(String service) {
-    return list("/containers/json?", LABEL + "=" + id).stream()
+    return engine.list("/containers/json?", "label", LABEL + "=" + id).stream()
         .filter(each -> each.at("/Labels/com.docker.swarm.service.name").asText().equals(service))
         .map(each -> each.path("Id").asText())
         .findFirst();
@@ -227,13 +229,13 @@ final class EngineSession implements AutoCloseable {
     // The objects are listed before the anchors, because a session creates its anchor first.
     Set<String> sessions = new TreeSet<>();
     for (String kind : List.of("/networks?", "/volumes?", "/containers/json?all=1&")) {
-      list(kind, LABEL).forEach(each -> sessions.add(each.path("Labels").path(LABEL).asText()));
+      engine.list(kind, "label", LABEL).forEach(each -> sessions.add(each.path("Labels").path(LABEL).asText()));
     }
     sessions.remove(id);
     if (sessions.isEmpty()) {
       return;
     }
-    List<JsonNode> anchors = list("/containers/json?all=1&", ANCHOR);
+    List<JsonNode> anchors = engine.list("/containers/json?all=1&", "label", ANCHOR);
     long now = anchors.stream().mapToLong(each -> each.path("Created").asLong()).max().orElse(0);
     for (String other : sessions) {
       boolean ended =
@@ -277,14 +279,6 @@ final class EngineSession implements AutoCloseable {
         || now - Math.max(finished, listed.path("Created").asLong()) > grace.toSeconds();
   }
 
-  private List<JsonNode> list(String path, String label) {
-    String filter = URLEncoder.encode("{\"label\":[\"" + label + "\"]}", UTF_8);
-    JsonNode answer = engine.get(path + "filters=" + filter, Map.of()).json();
-    List<JsonNode> entries = new ArrayList<>();
-    (answer.isArray() ? answer : answer.path("Volumes")).forEach(entries::add);
-    return entries;
-  }
-
   /** Removes all objects of a session, and returns whether that has succeeded. */
   private boolean removeSession(String session) {
     String label = LABEL + "=" + session;
@@ -311,7 +305,7 @@ final class EngineSession implements AutoCloseable {
 
   private boolean removeAll(String path, String label, String key, Consumer<String> removal) {
     List<CompletableFuture<Boolean>> removals =
-        list(path, label).stream()
+        engine.list(path, "label", label).stream()
             .map(
                 each ->
                     tools.work().call(() -> attempt(() -> removal.accept(each.path(key).asText()))))
@@ -329,6 +323,10 @@ final class EngineSession implements AutoCloseable {
       if (!complete) {
         LOG.warn("some containers, networks or volumes remain; the next run removes them");
       }
+    } catch (DockerException unlisted) {
+      LOG.warn(
+          "some containers, networks or volumes remain, because the engine has not listed them ({}); the next run removes them",
+          EngineFailures.text(unlisted));
     } finally {
       anchor.disconnect();
       lock.release(!complete);

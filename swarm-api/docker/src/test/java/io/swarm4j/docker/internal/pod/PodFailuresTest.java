@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.pod;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -121,15 +122,40 @@ class PodFailuresTest {
     return host.docker("ps", "-q", "--filter", "name=helper[0-9]+-" + service);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"session.anchor", "/containers/json", "/networks?", "/volumes?"})
+  @Tag("engines")
+  void aSessionStartsAndRemovesNothingIfAListFails(String list) throws Exception {
+    remoteSession("living", Anchor.GRACE);
+
+    for (Fate fate : List.of(new Fate.Refuse("busy"), new Fate.Empty(), Fate.CUT_BEFORE)) {
+      proxy.rule(request -> request.startsWith("GET") && request.contains(list) ? fate : Fate.PASS);
+      try (EngineSession next = new EngineSession(tools, "next", image, Anchor.GRACE, new PodLosses())) {
+        next.awaitAnchor();
+        proxy.rule(request -> Fate.PASS);
+      }
+
+      assertThat(containersOf("living")).as("the living session after %s", fate).isNotEmpty();
+      assertThat(containersOf("next")).isEmpty();
+    }
+  }
+
   @Test
   @Tag("engines")
-  void aSessionThatFailsToStartRemovesItsAnchor() {
-    proxy.rule(request -> request.contains("/volumes?") ? Fate.CUT_BEFORE : Fate.PASS);
+  void theNextSessionRemovesWhatAClosingSessionCouldNotList() throws Exception {
+    EngineSession session = new EngineSession(tools, "closed", image, Anchor.GRACE, new PodLosses());
+    session.awaitAnchor();
+    proxy.rule(request -> request.contains("/containers/json") ? new Fate.Refuse("busy") : Fate.PASS);
 
-    assertThatThrownBy(() -> newSession("failed", Anchor.GRACE))
-        .isInstanceOf(RuntimeException.class);
+    session.close();
 
-    assertThat(host.docker("ps", "-aq", "--filter", "label=io.swarm4j.session=failed")).isEmpty();
+    assertThat(containersOf("closed")).isNotEmpty();
+    proxy.rule(request -> Fate.PASS);
+    assertThat(survivesAnotherSession("closed")).isFalse();
+  }
+
+  private String containersOf(String session) {
+    return host.docker("ps", "-aq", "--filter", "label=io.swarm4j.session=" + session);
   }
 
   /** Starts a session whose owner seems to be on another machine. */
@@ -142,7 +168,7 @@ class PodFailuresTest {
 
   private boolean survivesAnotherSession(String id) {
     new EngineSession(tools, "next", image, Anchor.GRACE, new PodLosses()).close();
-    return !host.docker("ps", "-aq", "--filter", "label=io.swarm4j.session=" + id).isEmpty();
+    return !containersOf(id).isEmpty();
   }
 
   @Test
