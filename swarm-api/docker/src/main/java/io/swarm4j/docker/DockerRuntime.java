@@ -147,8 +147,8 @@ public final class DockerRuntime implements Runtime {
     this.time = builder.time;
     this.pulled = pulled;
     this.admission = builder.admission;
-    TaskFiles files = new TaskFiles(engine.address(), description.identity(), owner);
     SwarmOnEngine swarm = builder.swarm;
+    TaskFiles files = new TaskFiles(engine.address(), description.identity(), owner, swarm == null || swarm.lasting());
     this.transients = swarm == null ? null : new TransientObjects(tools, swarm.lasting());
     Map<String, String> labels = transients == null ? Map.of() : transients.labels();
     ContainerNetworks networks = builder.networks(tools, labels);
@@ -253,7 +253,7 @@ public final class DockerRuntime implements Runtime {
   /** Removes what swarms without a data directory have left on the engine. This method blocks. */
   void removeLeftoversOfDeadSwarms() {
     Objects.requireNonNull(transients)
-        .removeDead(Objects.requireNonNull(server.networks().shared()));
+        .removeDead(Objects.requireNonNull(server.networks().shared()), server.cleanup());
   }
 
   @Override

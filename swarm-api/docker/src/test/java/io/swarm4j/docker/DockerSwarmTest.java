@@ -1,5 +1,7 @@
 package io.swarm4j.docker;
 
+import io.swarm4j.model.SecretSpec;
+import io.swarm4j.model.Mount;
 import static io.swarm4j.docker.DockerSwarmChecks.call;
 import static io.swarm4j.docker.DockerSwarmChecks.deploy;
 import static io.swarm4j.docker.DockerSwarmChecks.shell;
@@ -234,25 +236,57 @@ class DockerSwarmTest {
       DockerSwarmChecks checks = new DockerSwarmChecks(args[0], args[1], Path.of(args[2]));
       Swarm swarm = checks.builder().start();
       swarm.networks().apply(NetworkSpec.overlay("back"));
-      deploy(swarm, checks.server("db").withNetwork("back").withVolume("orphan", "/data"));
+      swarm.secrets().apply(SecretSpec.of("key", "one"));
+      deploy(swarm, checks.server("db").withNetwork("back").withVolume("orphan", "/data").withMount(Mount.volume("unused", "/cache").withSource(null)).withSecret("key"));
       java.lang.Runtime.getRuntime().halt(0);
     }
   }
 
   @Tag("engines")
   @Test
-  void startRemovesTheContainersAndNetworksOfADeadSwarmButNotItsVolumes() {
-    try (Swarm living = checks.builder().start()) {
-      deploy(living, checks.server("web"));
+  void startRemovesTheContainersNetworksAndSecretsOfADeadSwarmButNotItsVolumes() {
+    try (Swarm living = checks.builder().start(); Warnings warnings = new Warnings()) {
+      living.secrets().apply(SecretSpec.of("key", "two"));
+      deploy(living, checks.server("web").withSecret("key"));
       DockerHosts.run(onHost(Dies.class).command());
       assertThat(host.docker("ps")).contains("db.1.");
+      Path secret = Path.of(mounted("db", "/run/secrets/key", "Source"));
+      String unnamed = mounted("db", "/cache", "Name");
+      assertThat(secret).exists();
 
       checks.builder().start().close();
 
       assertThat(host.docker("ps", "-a")).contains("web.1.").doesNotContain("db.1.");
       assertThat(host.docker("network", "ls")).doesNotContain("swarm-back");
       assertThat(host.docker("volume", "rm", "orphan")).isEqualTo("orphan");
+      assertThat(host.docker("volume", "rm", unnamed)).isEqualTo(unnamed);
+      assertThat(warnings.containing("unnamed volume")).singleElement().asString().contains(unnamed, "/cache");
+      assertThat(secret.getParent().getParent()).doesNotExist();
+      assertThat(Path.of(mounted("web", "/run/secrets/key", "Source"))).hasContent("two");
     }
+  }
+
+  @Tag("engines")
+  @Test
+  void startDeletesTheSecretsOfADeadSwarmWhoseContainersAreAlreadyGone() {
+    DockerHosts.run(onHost(Dies.class).command());
+    Path secret = Path.of(mounted("db", "/run/secrets/key", "Source"));
+    host.docker("rm", "--force", "--volumes", containerOf("db"));
+    host.docker("volume", "rm", "orphan");
+    assertThat(secret).exists();
+
+    checks.builder().start().close();
+
+    assertThat(secret).doesNotExist();
+  }
+
+  private String containerOf(String service) {
+    return host.docker("ps", "-q", "--filter=label=com.docker.swarm.service.name=" + service);
+  }
+
+  /** Returns a field of the mount at a path of a service's container. */
+  private String mounted(String service, String path, String field) {
+    return host.docker("inspect", "--format={{range .Mounts}}{{if eq .Destination \"" + path + "\"}}{{." + field + "}}{{end}}{{end}}", containerOf(service));
   }
 
   private Swarm.Builder plain() {

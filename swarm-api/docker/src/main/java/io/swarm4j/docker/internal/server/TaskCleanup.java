@@ -1,5 +1,7 @@
 package io.swarm4j.docker.internal.server;
 
+import java.util.List;
+import java.util.Map;
 import io.swarm4j.model.TaskId;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -19,6 +21,17 @@ public record TaskCleanup(TaskFiles files, ContainerNetworks networks) {
    */
   void ended(TaskId task) {
     step("the files of task " + task, () -> files.delete(task));
+  }
+
+  /**
+   * Deletes the secret and config files of a task of a dead swarm, whose container has been removed.
+   *
+   * @param labels the labels of that container
+   * @param mountSources the host paths that the container has mounted
+   */
+  void orphaned(TaskId task, Map<String, String> labels, List<String> mountSources) {
+    files.found(task, labels, mountSources);
+    ended(task);
   }
 
   /** Deletes the files and releases the networks of a task whose container has been removed. */

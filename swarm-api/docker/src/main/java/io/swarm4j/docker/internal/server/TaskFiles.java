@@ -50,6 +50,8 @@ public final class TaskFiles {
   private final EngineDescription.Identity identity;
   private final Path root;
 
+  private final boolean lasting;
+
   /** The container engine's data directory, or null if this process cannot see it. */
   private final @Nullable Path containers;
 
@@ -63,7 +65,13 @@ public final class TaskFiles {
   // Whether this process has marked the directory as its own. Guarded by this.
   private boolean claimed;
 
-  public TaskFiles(EngineAddress engine, EngineDescription.Identity identity, String owner) {
+  /**
+   * Creates the store of one node.
+   *
+   * @param lasting whether a later process can return to the node's containers
+   */
+  public TaskFiles(EngineAddress engine, EngineDescription.Identity identity, String owner, boolean lasting) {
+    this.lasting = lasting;
     this.engine = engine;
     this.identity = identity;
     this.root = rootOf(owner);
@@ -138,12 +146,14 @@ public final class TaskFiles {
 
   /**
    * Records that this process owns the directory of the task files, so that the directory can be
-   * cleaned up if the process is killed. The cleanup spares the directory as long as the container
+   * cleaned up if the process is killed. The cleanup spares the directory of a lasting node as long as the container
    * engine's data directory exists, so that the restarted node can use the files.
    */
   private synchronized void claim() {
     if (!claimed && containers != null) {
-      OwnedFolders.claim(root, containers);
+      // An existing record can be that of a lasting node with the same owner.
+      boolean spared = lasting || Files.exists(OwnedFolders.record(root));
+      OwnedFolders.claim(root, spared ? containers : null);
       claimed = true;
     }
   }
@@ -261,7 +271,7 @@ public final class TaskFiles {
 
   /**
    * Deletes the secret and config files of all tasks except the given ones. This method also
-   * deletes the directories that killed node processes have left on this machine. Such a directory
+   * deletes the directories that killed node processes have left on this machine. The directory of a lasting node
    * is kept for as long as the data directory of that node's container engine exists.
    */
   void deleteAllBut(Set<TaskId> tasks) {

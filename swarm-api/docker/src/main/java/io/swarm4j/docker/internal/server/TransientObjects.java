@@ -1,5 +1,8 @@
 package io.swarm4j.docker.internal.server;
 
+import io.swarm4j.docker.internal.container.ContainerNames;
+import java.util.regex.Pattern;
+import java.util.HashMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.github.dockerjava.api.exception.ConflictException;
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Marks the containers and networks of a runtime whose swarm has no data directory, and removes
  * those of such runtimes that have died. No process can return to those objects.
  *
- * <p>A runtime counts as dead only if its {@link SessionLock} on this machine proves that. Volumes
+ * <p>A runtime counts as dead only if its {@link SessionLock} on this machine proves that. The secrets of its tasks are deleted. Volumes
  * are never removed, except for the copies of secrets. The methods block.
  */
 public final class TransientObjects {
@@ -34,6 +37,7 @@ public final class TransientObjects {
 
   private static final Logger LOG = LoggerFactory.getLogger(TransientObjects.class);
   private static final int STOP_SECONDS = 10;
+  private static final Pattern UNNAMED = Pattern.compile("[0-9a-f]{64}");
 
   private final ContainerTools tools;
   private final EngineConnection engine;
@@ -56,7 +60,7 @@ public final class TransientObjects {
    * Stops and removes what dead runtimes have left. This must finish before a task starts, because
    * such a container may still write to a volume that the task mounts.
    */
-  public void removeDead(SharedNetworks networks) {
+  public void removeDead(SharedNetworks networks, TaskCleanup cleanup) {
     List<JsonNode> containers =
         ofDeadRuntimes("/containers/json?all=1&").stream()
             .filter(TransientObjects::isOriginal)
@@ -73,6 +77,8 @@ public final class TransientObjects {
         .map(each -> tools.work().call(() -> remove(each)))
         .toList()
         .forEach(CompletableFuture::join);
+    containers.forEach(each -> deleteFiles(each, cleanup));
+    containers.forEach(TransientObjects::reportUnnamedVolumes);
     Set<String> names = new TreeSet<>();
     created.forEach(each -> names.add(each.path("Name").asText()));
     containers.forEach(
@@ -125,6 +131,28 @@ public final class TransientObjects {
       LOG.debug("container={} is removed by another client", container, removedByOther);
     }
     return true;
+  }
+
+  private static void deleteFiles(JsonNode container, TaskCleanup cleanup) {
+    Map<String, String> labels = new HashMap<>();
+    container.path("Labels").properties().forEach(each -> labels.put(each.getKey(), each.getValue().asText()));
+    ContainerLabels.task(labels)
+        .ifPresent(task -> cleanup.orphaned(task, labels, container.path("Mounts").findValuesAsText("Source")));
+  }
+
+  /** Logs the unnamed volumes of a removed container, because nothing else shows whose data they hold. */
+  private static void reportUnnamedVolumes(JsonNode container) {
+    for (JsonNode mount : container.path("Mounts")) {
+      String volume = mount.path("Name").asText();
+      String path = mount.path("Destination").asText();
+      if (UNNAMED.matcher(volume).matches() && !path.equals(CopiedFiles.VOLUME)) {
+        LOG.warn(
+            "the unnamed volume {} is kept, which the container {} of an ended swarm had at {}; remove it with docker volume rm if you do not need its data",
+            volume,
+            ContainerNames.shown(container.at("/Names/0").asText()),
+            path);
+      }
+    }
   }
 
   /**
