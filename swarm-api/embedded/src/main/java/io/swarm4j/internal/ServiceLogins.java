@@ -1,5 +1,8 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.model.internal.ImageReference;
+import java.util.regex.Pattern;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import io.swarm4j.ImageResolver;
 import io.swarm4j.ImageResolver.ResolvedImage;
 import io.swarm4j.model.NotFoundException;
@@ -26,6 +29,9 @@ public final class ServiceLogins {
    */
   private static final int MAX_LOGINS = 3;
 
+  /** Matches the registry's address in the JSON of a login. Engines ignore the case of the key. */
+  private static final Pattern ADDRESS = Pattern.compile("(?i)\"serveraddress\"\\s*:\\s*\"([^\"]+)\"");
+
   private ServiceLogins() {}
 
   /**
@@ -36,6 +42,7 @@ public final class ServiceLogins {
     return specs.stream()
         .filter(spec -> repository(spec.task().container().image()).equals(repository(image)))
         .flatMap(spec -> Stream.ofNullable(spec.registryLogin()))
+        .filter(login -> isFor(login, image))
         .map(Payload::bytes)
         .map(Base64.getUrlEncoder()::encodeToString)
         .distinct()
@@ -43,11 +50,21 @@ public final class ServiceLogins {
         .toList();
   }
 
+  /**
+   * Checks whether a service's login may be sent to the registry of an image. It may not if it
+   * names another registry, which happens when an update changes the image and keeps the login.
+   * Engines with the classic image store would send the login to any registry.
+   */
+  public static boolean isFor(Payload login, String image) {
+    return ADDRESS
+        .matcher(new String(login.bytes(), UTF_8))
+        .results()
+        .map(field -> field.group(1).replace("\\/", "/"))
+        .allMatch(new ImageReference(image)::isInRegistry);
+  }
+
   private static String repository(String image) {
-    return image
-        .replaceFirst("@.*", "")
-        .replaceFirst(":[^:/]*$", "")
-        .replaceFirst("^(index\\.)?docker\\.io/(library/)?", "");
+    return new ImageReference(new ImageReference(image).qualified()).repository();
   }
 
   /**

@@ -1,5 +1,8 @@
 package io.swarm4j.model.internal;
 
+import java.util.Objects;
+import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +20,7 @@ public record ImageReference(String text) {
   public static final String HUB = "docker.io/";
 
   private static final String LEGACY_HUB = "index.docker.io/";
+  private static final Set<String> HUB_HOSTS = Set.of("docker.io", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com");
   private static final String OFFICIAL = "library/";
   private static final String DEFAULT_TAG = "latest";
 
@@ -59,11 +63,28 @@ public record ImageReference(String text) {
     return digest == null ? text : repository() + "@" + digest;
   }
 
-  /** Returns the host and any port of the registry, or null for Docker Hub. */
+  /**
+   * Returns the host and any port of the registry, or null for Docker Hub. As for Docker, the first
+   * component names a registry if it is {@code localhost}, or has a dot, a port or a capital letter.
+   */
   public @Nullable String registry() {
     String first = text.substring(0, Math.max(0, text.indexOf('/')));
-    boolean isHost = first.contains(".") || first.contains(":") || first.equals("localhost");
+    boolean isHost = first.equals("localhost") || first.matches(".*[.:A-Z].*");
     return isHost && withoutHub().equals(text) ? first : null;
+  }
+
+  /**
+   * Checks whether the address of a login names this reference's registry.
+   *
+   * @param address a host with any port, or a URL, as {@code docker login} accepts them
+   */
+  public boolean isInRegistry(String address) {
+    return host(address).equals(host(Objects.requireNonNullElse(registry(), HUB)));
+  }
+
+  private static String host(String address) {
+    String host = address.toLowerCase(Locale.ROOT).replaceFirst("^https?://", "").replaceFirst("(?s)/.*", "").replaceFirst(":(443|80)$", "");
+    return HUB_HOSTS.contains(host) ? HUB : host;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.client;
 
+import io.swarm4j.internal.ServiceLogins;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -28,13 +29,18 @@ public record RegistryLogins(RegistryCredentials credentials, StoredLogins store
   /**
    * Returns the credentials to try for an image, in order. The list is empty if no source has any.
    *
-   * @param given the service's credentials, or null if it has none
+   * @param given the service's credentials, or null if it has none. They are left out if they name another registry
    * @param ofNode whether the node's credentials may be used, which is the case only in the default
    *     scope
    */
   public List<AuthConfig> of(String image, @Nullable Payload given, boolean ofNode) {
     List<AuthConfig> logins = new ArrayList<>();
-    if (given != null) {
+    if (given != null && !ServiceLogins.isFor(given, image)) {
+      LOG.warn(
+          "image={} is requested without the login of its service, because that login is for another registry; update the service with a login for {} (--with-registry-auth)",
+          image,
+          StoredLogins.registry(image));
+    } else if (given != null) {
       parse(given, image).ifPresent(logins::add);
     }
     if (ofNode) {

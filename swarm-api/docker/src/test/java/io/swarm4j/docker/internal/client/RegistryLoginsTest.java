@@ -1,5 +1,7 @@
 package io.swarm4j.docker.internal.client;
 
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.internal.ServiceLogins;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -33,12 +35,36 @@ class RegistryLoginsTest {
         .containsExactly(tuple("ann", registry), tuple("node", registry));
   }
 
-  @Test
-  void aLoginForAnotherRegistryStaysWithThat() {
-    String login = "{\"username\":\"ann\",\"serveraddress\":\"other.example\"}";
+  @ParameterizedTest
+  @CsvSource({
+    "registry.example/app, other.example, false",
+    "registry.example/app, registry.example:5000, false",
+    "registry.example/app, https://index.docker.io/v1/, false",
+    "Registry/app, https://index.docker.io/v1/, false",
+    "docker.io/registry.example/app, registry.example, false",
+    "team/app, team, false",
+    "registry.example/app, '', true",
+    "registry.example/app, Registry.example:443, true",
+    "registry.example:5000/app, https:\\/\\/registry.example:5000\\/v2\\/, true",
+    "Registry/app, Registry, true",
+    "team/app, https://index.docker.io/v1/, true",
+    "index.docker.io/app, docker.io, true",
+    "app, registry-1.docker.io, true"
+  })
+  void aLoginOfAServiceGoesOnlyToItsOwnRegistry(String image, String address, boolean sent) {
+    String login = "{\"username\":\"ann\", \"serveraddress\": \"" + address + "\"}";
+    ServiceSpec spec = ServiceSpec.of("web", image).withRegistryLogin(Payload.of(login));
 
-    assertThat(logins("registry.example/app", login).get(0).getRegistryAddress())
-        .isEqualTo("other.example");
+    assertThat(logins(image, login)).extracting(AuthConfig::getUsername).isEqualTo(sent ? List.of("ann", "node") : List.of("node"));
+    assertThat(ServiceLogins.of(image, List.of(spec))).hasSize(sent ? 1 : 0);
+  }
+
+  @Test
+  void theLookupOfATagDoesNotTakeTheLoginOfASimilarNameInAnotherRegistry() {
+    ServiceSpec spec = ServiceSpec.of("web", "registry.example/app").withRegistryLogin(Payload.of("{\"username\":\"ann\"}"));
+
+    assertThat(ServiceLogins.of("registry.example/app:2", List.of(spec))).hasSize(1);
+    assertThat(ServiceLogins.of("docker.io/registry.example/app", List.of(spec))).isEmpty();
   }
 
   @Test
