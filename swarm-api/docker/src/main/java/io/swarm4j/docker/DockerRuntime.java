@@ -148,7 +148,9 @@ public final class DockerRuntime implements Runtime {
     this.pulled = pulled;
     this.admission = builder.admission;
     SwarmOnEngine swarm = builder.swarm;
-    TaskFiles files = new TaskFiles(engine.address(), description.identity(), owner, swarm == null || swarm.lasting());
+    TaskFiles files =
+        new TaskFiles(
+            engine.address(), description.identity(), owner, swarm == null || swarm.lasting());
     this.transients = swarm == null ? null : new TransientObjects(tools, swarm.lasting());
     Map<String, String> labels = transients == null ? Map.of() : transients.labels();
     ContainerNetworks networks = builder.networks(tools, labels);

@@ -1,7 +1,5 @@
 package io.swarm4j.docker;
 
-import io.swarm4j.model.SecretSpec;
-import io.swarm4j.model.Mount;
 import static io.swarm4j.docker.DockerSwarmChecks.call;
 import static io.swarm4j.docker.DockerSwarmChecks.deploy;
 import static io.swarm4j.docker.DockerSwarmChecks.shell;
@@ -12,8 +10,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.RestartPolicy;
+import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.UnavailableException;
@@ -237,7 +237,14 @@ class DockerSwarmTest {
       Swarm swarm = checks.builder().start();
       swarm.networks().apply(NetworkSpec.overlay("back"));
       swarm.secrets().apply(SecretSpec.of("key", "one"));
-      deploy(swarm, checks.server("db").withNetwork("back").withVolume("orphan", "/data").withMount(Mount.volume("unused", "/cache").withSource(null)).withSecret("key"));
+      deploy(
+          swarm,
+          checks
+              .server("db")
+              .withNetwork("back")
+              .withVolume("orphan", "/data")
+              .withMount(Mount.volume("unused", "/cache").withSource(null))
+              .withSecret("key"));
       java.lang.Runtime.getRuntime().halt(0);
     }
   }
@@ -245,7 +252,8 @@ class DockerSwarmTest {
   @Tag("engines")
   @Test
   void startRemovesTheContainersNetworksAndSecretsOfADeadSwarmButNotItsVolumes() {
-    try (Swarm living = checks.builder().start(); Warnings warnings = new Warnings()) {
+    try (Swarm living = checks.builder().start();
+        Warnings warnings = new Warnings()) {
       living.secrets().apply(SecretSpec.of("key", "two"));
       deploy(living, checks.server("web").withSecret("key"));
       DockerHosts.run(onHost(Dies.class).command());
@@ -260,7 +268,10 @@ class DockerSwarmTest {
       assertThat(host.docker("network", "ls")).doesNotContain("swarm-back");
       assertThat(host.docker("volume", "rm", "orphan")).isEqualTo("orphan");
       assertThat(host.docker("volume", "rm", unnamed)).isEqualTo(unnamed);
-      assertThat(warnings.containing("unnamed volume")).singleElement().asString().contains(unnamed, "/cache");
+      assertThat(warnings.containing("unnamed volume"))
+          .singleElement()
+          .asString()
+          .contains(unnamed, "/cache");
       assertThat(secret.getParent().getParent()).doesNotExist();
       assertThat(Path.of(mounted("web", "/run/secrets/key", "Source"))).hasContent("two");
     }
@@ -286,7 +297,14 @@ class DockerSwarmTest {
 
   /** Returns a field of the mount at a path of a service's container. */
   private String mounted(String service, String path, String field) {
-    return host.docker("inspect", "--format={{range .Mounts}}{{if eq .Destination \"" + path + "\"}}{{." + field + "}}{{end}}{{end}}", containerOf(service));
+    return host.docker(
+        "inspect",
+        "--format={{range .Mounts}}{{if eq .Destination \""
+            + path
+            + "\"}}{{."
+            + field
+            + "}}{{end}}{{end}}",
+        containerOf(service));
   }
 
   private Swarm.Builder plain() {

@@ -1,14 +1,14 @@
 package io.swarm4j.internal;
 
-import io.swarm4j.model.internal.ImageReference;
-import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.swarm4j.ImageResolver;
 import io.swarm4j.ImageResolver.ResolvedImage;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.time.internal.Failures;
 import java.util.Base64;
 import java.util.Collection;
@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -30,7 +31,8 @@ public final class ServiceLogins {
   private static final int MAX_LOGINS = 3;
 
   /** Matches the registry's address in the JSON of a login. Engines ignore the case of the key. */
-  private static final Pattern ADDRESS = Pattern.compile("(?i)\"serveraddress\"\\s*:\\s*\"([^\"]+)\"");
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?i)\"serveraddress\"\\s*:\\s*\"([^\"]+)\"");
 
   private ServiceLogins() {}
 

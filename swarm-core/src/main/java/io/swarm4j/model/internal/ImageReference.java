@@ -1,7 +1,7 @@
 package io.swarm4j.model.internal;
 
-import java.util.Objects;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,8 @@ public record ImageReference(String text) {
   public static final String HUB = "docker.io/";
 
   private static final String LEGACY_HUB = "index.docker.io/";
-  private static final Set<String> HUB_HOSTS = Set.of("docker.io", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com");
+  private static final Set<String> HUB_HOSTS =
+      Set.of("docker.io", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com");
   private static final String OFFICIAL = "library/";
   private static final String DEFAULT_TAG = "latest";
 
@@ -65,7 +66,8 @@ public record ImageReference(String text) {
 
   /**
    * Returns the host and any port of the registry, or null for Docker Hub. As for Docker, the first
-   * component names a registry if it is {@code localhost}, or has a dot, a port or a capital letter.
+   * component names a registry if it is {@code localhost}, or has a dot, a port or a capital
+   * letter.
    */
   public @Nullable String registry() {
     String first = text.substring(0, Math.max(0, text.indexOf('/')));
@@ -83,7 +85,12 @@ public record ImageReference(String text) {
   }
 
   private static String host(String address) {
-    String host = address.toLowerCase(Locale.ROOT).replaceFirst("^https?://", "").replaceFirst("(?s)/.*", "").replaceFirst(":(443|80)$", "");
+    String host =
+        address
+            .toLowerCase(Locale.ROOT)
+            .replaceFirst("^https?://", "")
+            .replaceFirst("(?s)/.*", "")
+            .replaceFirst(":(443|80)$", "");
     return HUB_HOSTS.contains(host) ? HUB : host;
   }
 

@@ -1,11 +1,11 @@
 package io.swarm4j.docker.internal.client;
 
-import io.swarm4j.internal.ServiceLogins;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.model.AuthConfig;
 import io.swarm4j.docker.RegistryCredentials;
+import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.model.Payload;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,7 +29,8 @@ public record RegistryLogins(RegistryCredentials credentials, StoredLogins store
   /**
    * Returns the credentials to try for an image, in order. The list is empty if no source has any.
    *
-   * @param given the service's credentials, or null if it has none. They are left out if they name another registry
+   * @param given the service's credentials, or null if it has none. They are left out if they name
+   *     another registry
    * @param ofNode whether the node's credentials may be used, which is the case only in the default
    *     scope
    */

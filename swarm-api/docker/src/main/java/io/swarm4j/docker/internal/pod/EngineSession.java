@@ -1,12 +1,10 @@
 package io.swarm4j.docker.internal.pod;
 
-import com.github.dockerjava.api.exception.DockerException;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
@@ -19,10 +17,8 @@ import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.time.Duration;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,7 +65,8 @@ final class EngineSession implements AutoCloseable {
   private final Map<String, String> networks = new ConcurrentHashMap<>();
 
   /**
-   * Creates the anchor, starts it in the background, and removes the leftovers of dead sessions. They stay if the engine fails to list its objects.
+   * Creates the anchor, starts it in the background, and removes the leftovers of dead sessions.
+   * They stay if the engine fails to list its objects.
    *
    * @param grace how long a session counts as alive without a connection to its owner
    */
@@ -229,7 +226,9 @@ final class EngineSession implements AutoCloseable {
     // The objects are listed before the anchors, because a session creates its anchor first.
     Set<String> sessions = new TreeSet<>();
     for (String kind : List.of("/networks?", "/volumes?", "/containers/json?all=1&")) {
-      engine.list(kind, "label", LABEL).forEach(each -> sessions.add(each.path("Labels").path(LABEL).asText()));
+      engine
+          .list(kind, "label", LABEL)
+          .forEach(each -> sessions.add(each.path("Labels").path(LABEL).asText()));
     }
     sessions.remove(id);
     if (sessions.isEmpty()) {

@@ -1,8 +1,8 @@
 package io.swarm4j.docker.internal.server;
 
+import io.swarm4j.model.TaskId;
 import java.util.List;
 import java.util.Map;
-import io.swarm4j.model.TaskId;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +24,8 @@ public record TaskCleanup(TaskFiles files, ContainerNetworks networks) {
   }
 
   /**
-   * Deletes the secret and config files of a task of a dead swarm, whose container has been removed.
+   * Deletes the secret and config files of a task of a dead swarm, whose container has been
+   * removed.
    *
    * @param labels the labels of that container
    * @param mountSources the host paths that the container has mounted

@@ -70,7 +70,8 @@ public final class TaskFiles {
    *
    * @param lasting whether a later process can return to the node's containers
    */
-  public TaskFiles(EngineAddress engine, EngineDescription.Identity identity, String owner, boolean lasting) {
+  public TaskFiles(
+      EngineAddress engine, EngineDescription.Identity identity, String owner, boolean lasting) {
     this.lasting = lasting;
     this.engine = engine;
     this.identity = identity;
@@ -146,8 +147,8 @@ public final class TaskFiles {
 
   /**
    * Records that this process owns the directory of the task files, so that the directory can be
-   * cleaned up if the process is killed. The cleanup spares the directory of a lasting node as long as the container
-   * engine's data directory exists, so that the restarted node can use the files.
+   * cleaned up if the process is killed. The cleanup spares the directory of a lasting node as long
+   * as the container engine's data directory exists, so that the restarted node can use the files.
    */
   private synchronized void claim() {
     if (!claimed && containers != null) {
@@ -271,8 +272,9 @@ public final class TaskFiles {
 
   /**
    * Deletes the secret and config files of all tasks except the given ones. This method also
-   * deletes the directories that killed node processes have left on this machine. The directory of a lasting node
-   * is kept for as long as the data directory of that node's container engine exists.
+   * deletes the directories that killed node processes have left on this machine. The directory of
+   * a lasting node is kept for as long as the data directory of that node's container engine
+   * exists.
    */
   void deleteAllBut(Set<TaskId> tasks) {
     if (!isPossible()) {

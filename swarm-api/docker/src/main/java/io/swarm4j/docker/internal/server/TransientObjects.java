@@ -1,23 +1,23 @@
 package io.swarm4j.docker.internal.server;
 
-import io.swarm4j.docker.internal.container.ContainerNames;
-import java.util.regex.Pattern;
-import java.util.HashMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.container.ContainerLabels;
+import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.SessionLock;
 import io.swarm4j.time.Chance;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
  * Marks the containers and networks of a runtime whose swarm has no data directory, and removes
  * those of such runtimes that have died. No process can return to those objects.
  *
- * <p>A runtime counts as dead only if its {@link SessionLock} on this machine proves that. The secrets of its tasks are deleted. Volumes
- * are never removed, except for the copies of secrets. The methods block.
+ * <p>A runtime counts as dead only if its {@link SessionLock} on this machine proves that. The
+ * secrets of its tasks are deleted. Volumes are never removed, except for the copies of secrets.
+ * The methods block.
  */
 public final class TransientObjects {
   /** The label with the id of the lock. It is empty for the objects of a lasting swarm. */
@@ -135,12 +136,21 @@ public final class TransientObjects {
 
   private static void deleteFiles(JsonNode container, TaskCleanup cleanup) {
     Map<String, String> labels = new HashMap<>();
-    container.path("Labels").properties().forEach(each -> labels.put(each.getKey(), each.getValue().asText()));
+    container
+        .path("Labels")
+        .properties()
+        .forEach(each -> labels.put(each.getKey(), each.getValue().asText()));
     ContainerLabels.task(labels)
-        .ifPresent(task -> cleanup.orphaned(task, labels, container.path("Mounts").findValuesAsText("Source")));
+        .ifPresent(
+            task ->
+                cleanup.orphaned(
+                    task, labels, container.path("Mounts").findValuesAsText("Source")));
   }
 
-  /** Logs the unnamed volumes of a removed container, because nothing else shows whose data they hold. */
+  /**
+   * Logs the unnamed volumes of a removed container, because nothing else shows whose data they
+   * hold.
+   */
   private static void reportUnnamedVolumes(JsonNode container) {
     for (JsonNode mount : container.path("Mounts")) {
       String volume = mount.path("Name").asText();

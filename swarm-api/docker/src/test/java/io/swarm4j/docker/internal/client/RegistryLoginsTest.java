@@ -1,13 +1,13 @@
 package io.swarm4j.docker.internal.client;
 
-import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.internal.ServiceLogins;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.github.dockerjava.api.model.AuthConfig;
 import io.swarm4j.docker.RegistryCredentials;
+import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.ServiceSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -55,13 +55,17 @@ class RegistryLoginsTest {
     String login = "{\"username\":\"ann\", \"serveraddress\": \"" + address + "\"}";
     ServiceSpec spec = ServiceSpec.of("web", image).withRegistryLogin(Payload.of(login));
 
-    assertThat(logins(image, login)).extracting(AuthConfig::getUsername).isEqualTo(sent ? List.of("ann", "node") : List.of("node"));
+    assertThat(logins(image, login))
+        .extracting(AuthConfig::getUsername)
+        .isEqualTo(sent ? List.of("ann", "node") : List.of("node"));
     assertThat(ServiceLogins.of(image, List.of(spec))).hasSize(sent ? 1 : 0);
   }
 
   @Test
   void theLookupOfATagDoesNotTakeTheLoginOfASimilarNameInAnotherRegistry() {
-    ServiceSpec spec = ServiceSpec.of("web", "registry.example/app").withRegistryLogin(Payload.of("{\"username\":\"ann\"}"));
+    ServiceSpec spec =
+        ServiceSpec.of("web", "registry.example/app")
+            .withRegistryLogin(Payload.of("{\"username\":\"ann\"}"));
 
     assertThat(ServiceLogins.of("registry.example/app:2", List.of(spec))).hasSize(1);
     assertThat(ServiceLogins.of("docker.io/registry.example/app", List.of(spec))).isEmpty();

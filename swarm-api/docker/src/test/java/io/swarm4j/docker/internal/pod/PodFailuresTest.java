@@ -1,6 +1,5 @@
 package io.swarm4j.docker.internal.pod;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -48,6 +47,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that the containers of a test recover from single failures of the engine and of helpers.
@@ -130,7 +130,8 @@ class PodFailuresTest {
 
     for (Fate fate : List.of(new Fate.Refuse("busy"), new Fate.Empty(), Fate.CUT_BEFORE)) {
       proxy.rule(request -> request.startsWith("GET") && request.contains(list) ? fate : Fate.PASS);
-      try (EngineSession next = new EngineSession(tools, "next", image, Anchor.GRACE, new PodLosses())) {
+      try (EngineSession next =
+          new EngineSession(tools, "next", image, Anchor.GRACE, new PodLosses())) {
         next.awaitAnchor();
         proxy.rule(request -> Fate.PASS);
       }
@@ -143,9 +144,11 @@ class PodFailuresTest {
   @Test
   @Tag("engines")
   void theNextSessionRemovesWhatAClosingSessionCouldNotList() throws Exception {
-    EngineSession session = new EngineSession(tools, "closed", image, Anchor.GRACE, new PodLosses());
+    EngineSession session =
+        new EngineSession(tools, "closed", image, Anchor.GRACE, new PodLosses());
     session.awaitAnchor();
-    proxy.rule(request -> request.contains("/containers/json") ? new Fate.Refuse("busy") : Fate.PASS);
+    proxy.rule(
+        request -> request.contains("/containers/json") ? new Fate.Refuse("busy") : Fate.PASS);
 
     session.close();
 
