@@ -14,11 +14,12 @@ import picocli.CommandLine.Option;
     synopsisSubcommandLabel = "<command>",
     footerHeading = "%nTools for maintainers, which are built when you first call one:%n",
     footer = {
-      "  bench           Measures the speed of Swarm4J, beside its peers.",
-      "  faults          Checks that managers lose no confirmed write under faults.",
-      "  cluster-faults  Checks an application's cluster under faults.",
-      "  soak            Keeps a swarm busy for a long time, and looks for leaks.",
-      "  compare         Compares the answers of a node with those of Docker."
+      "  bench             Measures the speed of Swarm4J, beside its peers.",
+      "  faults            Checks that managers lose no confirmed write under faults.",
+      "  cluster-faults    Checks an application's cluster under faults.",
+      "  container-faults  Checks real containers through crashes and reboots.",
+      "  soak              Keeps a swarm busy for a long time, and looks for leaks.",
+      "  compare           Compares the answers of a node with those of Docker."
     },
     subcommands = {Quickstart.class, Up.class, Simulate.class, CommandLine.HelpCommand.class})
 public final class Main implements Runnable {

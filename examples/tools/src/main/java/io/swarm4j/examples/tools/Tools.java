@@ -2,6 +2,7 @@ package io.swarm4j.examples.tools;
 
 import io.swarm4j.examples.bench.BenchCommand;
 import io.swarm4j.examples.compare.CompareCommand;
+import io.swarm4j.examples.containers.ContainerFaultsCommand;
 import io.swarm4j.examples.faults.ClusterFaultsCommand;
 import io.swarm4j.examples.faults.FaultsCommand;
 import io.swarm4j.examples.soak.SoakCommand;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
       BenchCommand.class,
       FaultsCommand.class,
       ClusterFaultsCommand.class,
+      ContainerFaultsCommand.class,
       SoakCommand.class,
       CompareCommand.class,
       CommandLine.HelpCommand.class

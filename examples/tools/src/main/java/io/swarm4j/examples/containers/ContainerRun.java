@@ -1,0 +1,47 @@
+package io.swarm4j.examples.containers;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of the checker, from which each seed yields one sequence on a new machine.
+ *
+ * @param events the events, each of which happens once in an order that the seed chooses
+ * @param release the release of Swarm4J to check, or null for this checkout
+ */
+record ContainerRun(Path examples, List<Event> events, @Nullable String release) {
+  /** The release with which the sequences of odd seeds begin, so that they include an upgrade. */
+  private static final String FORMER_RELEASE = "0.11.0";
+
+  /**
+   * Runs the sequence of a seed.
+   *
+   * @param home an empty folder, which receives the machine's disk and the logs
+   * @throws Violation at the first broken promise
+   */
+  void check(long seed, Path home, Consumer<String> report)
+      throws IOException, InterruptedException {
+    Random random = new Random(new SplittableRandom(seed).nextLong());
+    List<Event> order = new ArrayList<>(events);
+    Collections.shuffle(order, random);
+    Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
+    try (Machine machine = new Machine(examples, home)) {
+      machine.install();
+      Application application = new Tutorial(new Programs(examples, machine));
+      try (Witness witness = new Witness(machine, application.databaseFilter())) {
+        String first = release == null && seed % 2 == 1 ? FORMER_RELEASE : release;
+        new Sequence(machine, application, witness, random).run(order, first, release, report);
+        report.accept("all " + witness.confirmedRows() + " confirmed rows were kept");
+      }
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.swarm4j.examples.containers;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The program of {@code docs/running-containers.md}, changed only in the name of its database. */
+final class Tutorial implements Application {
+  private static final Pattern START = Pattern.compile("(?m)^start number (\\d+)$");
+
+  private final Programs programs;
+  private int starts;
+
+  Tutorial(Programs programs) {
+    this.programs = programs;
+  }
+
+  @Override
+  public String databaseFilter() {
+    return "volume=shop-db";
+  }
+
+  @Override
+  public List<String> command(Setup setup) throws IOException {
+    String source =
+        programs
+            .tutorial(setup.release)
+            .replaceAll("\"db(\\.1)?\"", "\"" + setup.database + "$1\"");
+    List<String> command =
+        programs.command(
+            "Shop",
+            source,
+            setup.release,
+            "-Ddb.image=" + setup.databaseImage,
+            "-Dweb.image=" + setup.webImage);
+    command.add(setup.design);
+    return command;
+  }
+
+  @Override
+  public boolean isUp(String output) {
+    return output.contains("Adminer answers at");
+  }
+
+  @Override
+  public void check(String output, Setup setup) {
+    Matcher line = START.matcher(output);
+    int number = line.find() ? Integer.parseInt(line.group(1)) : 0;
+    if (number <= starts) {
+      throw new Violation("the program counts start " + number + " after start " + starts);
+    }
+    starts = number;
+  }
+}

@@ -1,0 +1,114 @@
+package io.swarm4j.examples.containers;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the engine and the database what is true, and never the swarm. A thread keeps writing rows
+ * to every running server of the database's volume, and enters those that a server has confirmed in
+ * a ledger.
+ */
+final class Witness implements AutoCloseable {
+  private static final long PAUSE_MILLIS = 300;
+
+  private final Machine machine;
+  private final String databaseFilter;
+  private final Set<Integer> confirmed = new ConcurrentSkipListSet<>();
+  private final Thread writer = new Thread(this::write, "witness");
+  private volatile @Nullable String fault;
+  private volatile boolean closed;
+
+  /**
+   * Starts to write rows.
+   *
+   * @param databaseFilter the filter of {@code docker ps} that selects the database's servers
+   */
+  Witness(Machine machine, String databaseFilter) {
+    this.machine = machine;
+    this.databaseFilter = databaseFilter;
+    writer.setDaemon(true);
+    writer.start();
+  }
+
+  private void write() {
+    try {
+      List<String> before = List.of();
+      for (int row = 1; !closed; Thread.sleep(PAUSE_MILLIS)) {
+        List<String> servers = servers();
+        // The engine can still list a container that has just exited, so one listing is no proof.
+        if (servers.stream().filter(before::contains).count() > 1) {
+          fault = "the database's volume has the servers " + String.join(" and ", servers);
+        }
+        before = servers;
+        for (String server : servers) {
+          String insert = "create table if not exists ledger (n int); insert into ledger values ";
+          if (sql(server, insert + "(" + row + ")").output().endsWith("INSERT 0 1")) {
+            confirmed.add(row);
+          }
+          row++;
+        }
+      }
+    } catch (IOException | InterruptedException failed) {
+      fault = "the witness has failed: " + failed;
+    }
+  }
+
+  /** Returns the names of the database's running containers, or none if the engine is away. */
+  List<String> servers() throws IOException, InterruptedException {
+    Machine.Result listing =
+        machine.attempt("docker ps --format '{{.Names}}' --filter " + databaseFilter);
+    return listing.succeeded() ? listing.output().lines().toList() : List.of();
+  }
+
+  private Machine.Result sql(String server, String statement)
+      throws IOException, InterruptedException {
+    return machine.attempt("docker exec " + server + " psql -U postgres -Atc '" + statement + "'");
+  }
+
+  int confirmedRows() {
+    return confirmed.size();
+  }
+
+  /** Checks that the database has one server, which has every row that was confirmed. */
+  void checkDatabase() throws IOException, InterruptedException {
+    List<String> servers = servers();
+    if (fault != null || servers.size() != 1) {
+      throw new Violation(
+          Objects.requireNonNullElse(fault, "the database's volume has the servers " + servers));
+    }
+    Set<Integer> missing = new TreeSet<>(confirmed);
+    Machine.Result stored = sql(servers.get(0), "select n from ledger");
+    if (stored.succeeded()) {
+      stored.output().lines().map(Integer::valueOf).forEach(missing::remove);
+    }
+    if (!missing.isEmpty()) {
+      throw new Violation(
+          missing.size()
+              + " confirmed rows are missing: "
+              + (stored.succeeded() ? missing : stored.output()));
+    }
+  }
+
+  /** Checks that a client can log in to the database through Adminer's published port. */
+  void checkWeb(String database) throws IOException, InterruptedException {
+    Machine.Result page =
+        machine.attempt(
+            "curl -sSL -m 20 -b /dev/null http://127.0.0.1:8080/ -d 'auth[driver]=pgsql&auth[server]="
+                + database
+                + "&auth[username]=postgres&auth[password]=tutorial&auth[db]=postgres'");
+    if (!page.output().contains("Schema: public")) {
+      String text = page.output().replaceAll("(?s)<script.*?</script>|<.*?>", " ");
+      throw new Violation("Adminer does not show the database: " + text.replaceAll("\\s+", " "));
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}
