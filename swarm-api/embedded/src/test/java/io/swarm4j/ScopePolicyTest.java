@@ -60,6 +60,8 @@ class ScopePolicyTest {
     "nginx:1, nginx:12, false",
     "docker.io/*, team/app, true",
     "docker.io/*, example.com/app, false",
+    "docker.io/*, Registry/app, false",
+    "Registry/*, Registry/app, true",
     "example.com, example.com:5000/app, false",
     "example.com/*, example.com/team/app:1, true",
     "example.com/*, example.com.evil.test/app, false",

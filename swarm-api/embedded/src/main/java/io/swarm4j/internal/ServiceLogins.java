@@ -42,7 +42,7 @@ public final class ServiceLogins {
    */
   public static List<String> of(String image, Collection<ServiceSpec> specs) {
     return specs.stream()
-        .filter(spec -> repository(spec.task().container().image()).equals(repository(image)))
+        .filter(spec -> new ImageReference(image).hasRepositoryOf(spec.task().container().image()))
         .flatMap(spec -> Stream.ofNullable(spec.registryLogin()))
         .filter(login -> isFor(login, image))
         .map(Payload::bytes)
@@ -63,10 +63,6 @@ public final class ServiceLogins {
         .results()
         .map(field -> field.group(1).replace("\\/", "/"))
         .allMatch(new ImageReference(image)::isInRegistry);
-  }
-
-  private static String repository(String image) {
-    return new ImageReference(new ImageReference(image).qualified()).repository();
   }
 
   /**

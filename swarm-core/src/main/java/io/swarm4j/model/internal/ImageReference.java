@@ -75,6 +75,16 @@ public record ImageReference(String text) {
     return isHost && withoutHub().equals(text) ? first : null;
   }
 
+  /** Checks whether another reference names the same repository of the same registry. */
+  public boolean hasRepositoryOf(String other) {
+    return qualifiedRepository().equals(new ImageReference(other).qualifiedRepository());
+  }
+
+  /** Returns the {@linkplain #qualified qualified} reference without its tag and digest. */
+  public String qualifiedRepository() {
+    return new ImageReference(qualified()).repository();
+  }
+
   /**
    * Checks whether the address of a login names this reference's registry.
    *

@@ -24,6 +24,15 @@ record PolicyRules(ScopePolicy policy) {
         || policy.images().stream().anyMatch(pattern -> matches(pattern, image, name));
   }
 
+  /**
+   * Checks whether the policy allows an image only because of the repository that its reference
+   * names. That is not so if the policy allows any image, or lists exactly this reference.
+   */
+  boolean reliesOnRepository(String image) {
+    List<String> patterns = policy.images();
+    return !patterns.isEmpty() && !patterns.contains("*") && !patterns.contains(image);
+  }
+
   private static boolean matches(String pattern, String image, String name) {
     if (pattern.equals("*") || pattern.equals(image)) {
       return true;

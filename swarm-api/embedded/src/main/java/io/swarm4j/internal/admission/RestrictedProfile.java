@@ -11,6 +11,7 @@ import io.swarm4j.model.Resources;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.ImageLabels;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.model.internal.NameSuggestions;
 import io.swarm4j.model.internal.WorkerLabels;
@@ -19,11 +20,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The built-in admission hook for specs from untrusted users. It adds default resource limits to
- * each service, and the node constraints that are configured for the service's scope. It then
- * checks every spec with {@link RestrictedFields}.
+ * each service, the node constraints that are configured for the service's scope, and the label of
+ * {@link ImageLabels}. It then checks every spec with {@link RestrictedFields}.
  *
  * @param opened the paths of the spec fields that are exempt from the restrictions, and may have
  *     any value
@@ -39,6 +41,8 @@ public record RestrictedProfile(
     boolean isolates)
     implements Admission.Restricted {
 
+  private static final String IMAGE = "ServiceSpec.task.container.image";
+
   public static final RestrictedProfile DEFAULT =
       new RestrictedProfile(true, Set.of(), Resources.of(0.5, 512L << 20), 1024, 1024, 65535, true);
 
@@ -49,11 +53,41 @@ public record RestrictedProfile(
     }
     if (request.kind().equals(Proposal.JOB_RUN)) {
       run(request);
-    } else if (!onlyShrinks(request)) {
+      return;
+    }
+    ServiceSpec before = request.before(ServiceSpec.class).orElse(null);
+    boolean labelsImages = knowsImageLabel(request) && !opensImage();
+    if (labelsImages) {
+      // A client can neither set nor remove the label, and need not send it back.
+      boolean labeled = before != null && ImageLabels.checksRepository(before);
+      request.change(ServiceSpec.class, spec -> ImageLabels.withCheck(spec, labeled));
+    }
+    if (!onlyShrinks(request)) {
       PolicyRules rules = PolicyRules.of(request.state(), request.scope());
       request.change(ServiceSpec.class, spec -> rules.placed(withDefaultLimits(spec)));
+      if (labelsImages) {
+        request.change(ServiceSpec.class, spec -> withImageLabel(spec, before, rules));
+      }
       request.after(Record.class).ifPresent(spec -> check(request, spec).orThrow());
     }
+  }
+
+  private static boolean knowsImageLabel(Request request) {
+    return request.state().cluster().featureLevel() >= ImageLabels.LEVEL;
+  }
+
+  private boolean opensImage() {
+    return opened.stream().anyMatch(path -> (IMAGE + ".").startsWith(path + "."));
+  }
+
+  /**
+   * Sets or removes the label of {@link ImageLabels} as the policy requires. An unchanged spec does
+   * not get the label, because the request would then become an update, which runs a job again.
+   */
+  private static ServiceSpec withImageLabel(
+      ServiceSpec spec, @Nullable ServiceSpec before, PolicyRules rules) {
+    boolean checks = rules.reliesOnRepository(spec.task().container().image());
+    return checks && spec.equals(before) ? spec : ImageLabels.withCheck(spec, checks);
   }
 
   /**
@@ -109,7 +143,11 @@ public record RestrictedProfile(
   }
 
   private Check check(Request request, Record spec) {
-    Check check = new RestrictedFields(this, request, spec).check();
+    Record ofClient =
+        spec instanceof ServiceSpec labeled && knowsImageLabel(request)
+            ? ImageLabels.withCheck(labeled, false)
+            : spec;
+    Check check = new RestrictedFields(this, request, ofClient).check();
     if (isolates && spec instanceof ServiceSpec service) {
       check.that(
           runsInContainers(request, service),

@@ -16,6 +16,7 @@ import io.swarm4j.docker.internal.client.StoredLogins;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.internal.ImageLabels;
 import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.time.Time;
@@ -133,11 +134,17 @@ public final class EngineImages {
   private InspectImageResponse obtain(
       TaskContext task, String image, Consumer<Reason> progress, Consumer<AutoCloseable> cancel)
       throws InterruptedException {
-    Optional<InspectImageResponse> present = sought(image);
+    Optional<InspectImageResponse> matched = sought(image);
+    Optional<InspectImageResponse> present =
+        matched.filter(found -> hasAllowedName(task, image, found));
     Optional<InspectImageResponse> usable = present.filter(found -> permits(task, image, found));
-    boolean isId = present.filter(found -> isId(image, found)).isPresent();
+    boolean isId = matched.filter(found -> isId(image, found)).isPresent();
+    // The repository can still have the wanted image, so the node pulls it if it may.
+    boolean isForeign = matched.isPresent() && present.isEmpty();
     if (usable.isPresent() && (isId || image.contains("@") || policy != PullPolicy.ALWAYS)) {
       return usable.get();
+    } else if (isForeign && (policy == PullPolicy.NEVER || isId)) {
+      throw notInRepository(image, "");
     } else if (policy == PullPolicy.NEVER || isId) {
       throw present.isPresent()
           ? notPermitted(image, present.get(), "")
@@ -151,7 +158,9 @@ public final class EngineImages {
     try {
       denial = pullAndRecord(task, image, present, progress, cancel);
     } catch (TaskFailure failed) {
-      if (usable.isEmpty()) {
+      if (isForeign) {
+        throw notInRepository(image, detail(failed) + "; ");
+      } else if (usable.isEmpty()) {
         throw present.isPresent() && pulled.isDoubtful(id(present.get()))
             ? notPermitted(image, present.get(), detail(failed))
             : failed;
@@ -172,10 +181,31 @@ public final class EngineImages {
                         "the pull succeeded, but the container engine does not have the requested"
                             + " image; the registry may have returned a different one",
                         null));
-    if (!permits(task, image, found)) {
+    if (!hasAllowedName(task, image, found)) {
+      throw notInRepository(image, "");
+    } else if (!permits(task, image, found)) {
       throw notPermitted(image, found, denial);
     }
     return found;
+  }
+
+  private static boolean hasAllowedName(
+      TaskContext task, String image, InspectImageResponse found) {
+    return !ImageLabels.checksRepository(task.service()) || ImageStore.isInRepository(found, image);
+  }
+
+  /**
+   * Returns the failure of a task for whose reference the engine finds an image of another
+   * repository. The message must not reveal the names of that image.
+   */
+  private static TaskFailure notInRepository(String image, String prefix) {
+    return failure(
+        image,
+        prefix
+            + "the node has no such image in the repository "
+            + new ImageReference(image).qualifiedRepository()
+            + ", and the scope's policy allows images only by their repository; name the image by its full repository and a tag or digest, or ask the operator to add exactly this reference to the policy images and then update the service",
+        null);
   }
 
   private static String detail(TaskFailure failed) {

@@ -40,10 +40,7 @@ public record ImageStore(EngineConnection engine) {
       Object metadata = found.getRawValues() == null ? null : found.getRawValues().get("Metadata");
       return new Image(
           withAlgorithm(String.valueOf(found.getId())),
-          namesOf(
-              Stream.of(found.getRepoTags(), found.getRepoDigests())
-                  .filter(Objects::nonNull)
-                  .flatMap(List::stream)),
+          namesOf(listedNames(found)),
           metadata instanceof Map<?, ?> fields
               ? parse(String.valueOf(fields.get("LastTagTime"))).orElse(Instant.MIN)
               : Instant.MIN);
@@ -78,6 +75,20 @@ public record ImageStore(EngineConnection engine) {
   /** Returns a normalized name without its tag or digest. */
   static String repository(String name) {
     return name.substring(0, name.contains("@") ? name.indexOf('@') : name.lastIndexOf(':'));
+  }
+
+  /**
+   * Checks whether an image has a tag or digest in the repository that a reference names. The
+   * normalized names do not show that, because they can take a path on Docker Hub for a registry.
+   */
+  static boolean isInRepository(InspectImageResponse found, String reference) {
+    return listedNames(found).anyMatch(new ImageReference(reference)::hasRepositoryOf);
+  }
+
+  private static Stream<String> listedNames(InspectImageResponse found) {
+    return Stream.of(found.getRepoTags(), found.getRepoDigests())
+        .filter(Objects::nonNull)
+        .flatMap(List::stream);
   }
 
   /** Inspects an image. The result is empty if the engine does not have the image. */
