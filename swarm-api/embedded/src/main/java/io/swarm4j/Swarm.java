@@ -72,6 +72,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -1302,10 +1303,12 @@ public final class Swarm implements AutoCloseable {
         nodes.add(NodeOptions.worker("w" + i));
       }
       nodes.addAll(extraNodes);
+      UnaryOperator<RuntimeFactory> forThisSwarm = forThisSwarm(nodes);
       List<RuntimeFactory> added = addedRuntimes();
+      added.replaceAll(forThisSwarm);
       RuntimeFactory first = runtime instanceof ForApplications ? null : runtime;
       Map<String, RuntimeFactory> ofNodes = new LinkedHashMap<>(runtimeOf);
-      ofNodes.replaceAll((node, factory) -> forThisSwarm(factory));
+      ofNodes.replaceAll((node, factory) -> forThisSwarm.apply(factory));
       boolean usesDocker =
           Stream.concat(added.stream(), ofNodes.values().stream())
               .anyMatch(ContainerRuntimes.class::isInstance);
@@ -1395,14 +1398,23 @@ public final class Swarm implements AutoCloseable {
       } else if (docker && added.stream().noneMatch(ForApplications.class::isInstance)) {
         added.add(ContainerRuntimes.provider().docker());
       }
-      added.replaceAll(this::forThisSwarm);
       return added;
     }
 
-    private RuntimeFactory forThisSwarm(RuntimeFactory factory) {
-      return factory instanceof ForApplications containers
-          ? containers.forSwarm(time, dataDirectory != null)
-          : factory;
+    /** Returns the function that binds the factories of {@link #docker} to one new swarm. */
+    private UnaryOperator<RuntimeFactory> forThisSwarm(List<NodeOptions> nodes) {
+      ContainerRuntimes.Application swarm =
+          new ContainerRuntimes.Application(
+              time, dataDirectory, nodes.stream().map(NodeOptions::name).toList());
+      List<ContainerRuntimes> bound = new ArrayList<>();
+      return factory -> {
+        if (!(factory instanceof ForApplications unbound)) {
+          return factory;
+        }
+        ContainerRuntimes runtimes = unbound.forSwarm(swarm, List.copyOf(bound));
+        bound.add(runtimes);
+        return runtimes;
+      };
     }
   }
 }

@@ -7,14 +7,17 @@ import io.swarm4j.agent.internal.PortRoutes;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDiscovery;
 import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.image.ImageRecords;
 import io.swarm4j.docker.internal.server.SwarmOnEngine;
 import io.swarm4j.internal.ContainerRuntimes;
+import io.swarm4j.internal.ContainerRuntimes.Application;
 import io.swarm4j.internal.PacketFaults;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Callbacks;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -48,8 +51,14 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
   }
 
   @Override
-  public ContainerRuntimes forSwarm(Time time, boolean lasting) {
-    return new OfSwarm(builder(time), time, lasting);
+  public ContainerRuntimes forSwarm(Application swarm, List<ContainerRuntimes> earlier) {
+    ImageRecords records =
+        earlier.isEmpty()
+            ? new ImageRecords(swarm.dataDirectory(), swarm.nodes())
+            : ((OfSwarm) earlier.get(0)).records;
+    DockerRuntime.Builder builder = builder(swarm.time());
+    builder.shareImageRecord(records);
+    return new OfSwarm(builder, swarm.time(), swarm.dataDirectory() != null, records);
   }
 
   /** The runtimes of one embedded swarm. This class is thread-safe after {@link #begin}. */
@@ -57,6 +66,7 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
     private final DockerRuntime.Builder builder;
     private final Time time;
     private final boolean lasting;
+    private final ImageRecords records;
 
     /** The connection that is opened while the managers start, until the first node takes it. */
     private final AtomicReference<@Nullable CompletableFuture<EngineConnection>> early =
@@ -64,7 +74,8 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
 
     private volatile @Nullable SwarmOnEngine swarm;
 
-    OfSwarm(DockerRuntime.Builder builder, Time time, boolean lasting) {
+    OfSwarm(DockerRuntime.Builder builder, Time time, boolean lasting, ImageRecords records) {
+      this.records = records;
       this.builder = builder;
       this.time = time;
       this.lasting = lasting;
@@ -132,6 +143,7 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
 
     @Override
     public void close() {
+      records.close();
       CompletableFuture<EngineConnection> unused = early.getAndSet(null);
       if (unused != null) {
         Callbacks.thenAccept(unused, EngineConnection::close);

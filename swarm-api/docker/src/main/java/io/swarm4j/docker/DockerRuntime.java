@@ -1,7 +1,5 @@
 package io.swarm4j.docker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.github.dockerjava.api.model.Event;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.BlockingWork;
@@ -22,6 +20,7 @@ import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.LogRotation;
 import io.swarm4j.docker.internal.image.ImageCollector;
 import io.swarm4j.docker.internal.image.ImageDisk;
+import io.swarm4j.docker.internal.image.ImageRecords;
 import io.swarm4j.docker.internal.image.PulledImages;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.docker.internal.server.Adoption;
@@ -55,7 +54,6 @@ import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
-import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -137,7 +135,7 @@ public final class DockerRuntime implements Runtime {
   private volatile boolean recovering;
   private volatile boolean recovered;
 
-  private DockerRuntime(Builder builder, ContainerTools tools, PulledImages pulled) {
+  private DockerRuntime(Builder builder, ContainerTools tools) {
     String owner = builder.owner;
     this.keepsEnded = builder.keepsEnded;
     this.engine = tools.engine();
@@ -145,7 +143,7 @@ public final class DockerRuntime implements Runtime {
     this.loop = tools.loop();
     this.work = tools.work();
     this.time = builder.time;
-    this.pulled = pulled;
+    this.pulled = tools.images().record();
     this.admission = builder.admission;
     SwarmOnEngine swarm = builder.swarm;
     TaskFiles files =
@@ -240,9 +238,9 @@ public final class DockerRuntime implements Runtime {
    * {@link io.swarm4j.Swarm.Builder#runtime(RuntimeFactory)}.
    *
    * <p>The default engine is that of the docker CLI. In an embedded swarm, each node appends its
-   * name to the {@linkplain Builder#owner owner}, which is the swarm's id by default, and to the
-   * name of the {@linkplain Builder#imageRecord image record}. For a {@code SwarmNode}, the default
-   * owner is the node's name, and published ports need an engine on the node's machine.
+   * name to the {@linkplain Builder#owner owner}, which is the swarm's id by default. The nodes on
+   * one engine share the {@linkplain Builder#imageRecord image record}. For a {@code SwarmNode},
+   * the default owner is the node's name, and published ports need an engine on the node's machine.
    *
    * @param options changes the options. It must not call {@link Builder#build}
    * @return a factory that any number of swarms can use
@@ -532,6 +530,7 @@ public final class DockerRuntime implements Runtime {
     private Duration signsOfLife = Duration.ofSeconds(5);
     private @Nullable LogRotation logRotation;
     private @Nullable Path imageRecord;
+    private @Nullable ImageRecords sharedRecords;
     private ImageCollector.@Nullable Limits imageLimits;
     private @Nullable SwarmSocket socket;
     private BooleanSupplier keepsEnded = () -> false;
@@ -589,9 +588,13 @@ public final class DockerRuntime implements Runtime {
      * This information decides which scopes may run a private image, and which images may be
      * removed.
      *
-     * <p>By default, the information is kept only in memory. After a restart, the runtime then
-     * treats all images as if the operator had installed them, so every scope may run them and they
-     * are never removed.
+     * <p>With {@link DockerRuntime#factory}, the nodes of an embedded swarm share one record for
+     * each engine. Its default place is the swarm's data directory. If you set a file, the name of
+     * the first node on the engine is appended to its name, as in {@code images.json.m1}.
+     *
+     * <p>Otherwise the information is kept only in memory by default. After a restart, the runtime
+     * then treats all images as if the operator had installed them, so every scope may run them and
+     * they are never removed.
      *
      * @param file the file, which no other runtime may use. Its directory must exist
      * @return this builder
@@ -751,7 +754,7 @@ public final class DockerRuntime implements Runtime {
      * @throws UnavailableException if the engine does not answer, or is older than Docker 19.03
      */
     public DockerRuntime build() {
-      return build(new PulledImages(imageRecord), connect());
+      return build(connect());
     }
 
     EngineConnection connect() {
@@ -761,8 +764,8 @@ public final class DockerRuntime implements Runtime {
     /**
      * Returns the runtime of {@code docker()} for one node, and takes over the connection.
      *
-     * @param node the name that distinguishes the node's owner and image record from those of the
-     *     swarm's other nodes, or null if these options belong to one node
+     * @param node the name that distinguishes the node's owner from those of the swarm's other
+     *     nodes, or null if these options belong to one node
      * @param ownerIfUnset replaces the owner {@link DockerFactory#UNSET}
      */
     synchronized DockerRuntime build(
@@ -773,21 +776,31 @@ public final class DockerRuntime implements Runtime {
               + (node == null ? "" : "/" + node);
       swarm = ofNode;
       try {
-        Path record =
-            imageRecord == null || node == null
-                ? imageRecord
-                : imageRecord.resolveSibling(
-                    imageRecord.getFileName() + "." + URLEncoder.encode(node, UTF_8));
-        return build(Closeables.startOrUndo(() -> new PulledImages(record), engine::close), engine);
+        ImageRecords shared = sharedRecords;
+        return shared == null || node == null
+            ? build(engine)
+            : build(
+                engine, described -> shared.of(engine.isPodman(), described, node, imageRecord));
       } finally {
         owner = common;
       }
     }
 
-    private DockerRuntime build(PulledImages pulled, EngineConnection engine) {
-      ContainerTools tools = new ContainerTools(time, engine, pull, credentials, pulled);
+    /** Makes the runtimes of these options use the image records of an embedded swarm. */
+    void shareImageRecord(ImageRecords records) {
+      records.addFactory(imageRecord);
+      sharedRecords = records;
+    }
+
+    private DockerRuntime build(EngineConnection engine) {
+      return build(engine, described -> new PulledImages(imageRecord));
+    }
+
+    private DockerRuntime build(
+        EngineConnection engine, Function<EngineDescription, PulledImages> record) {
+      ContainerTools tools = new ContainerTools(time, engine, pull, credentials, record);
       try {
-        return new DockerRuntime(this, tools, pulled);
+        return new DockerRuntime(this, tools);
       } catch (RuntimeException failure) {
         tools.close();
         throw failure;

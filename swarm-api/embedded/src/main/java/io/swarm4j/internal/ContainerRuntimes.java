@@ -6,6 +6,7 @@ import io.swarm4j.compose.Stack;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
@@ -40,10 +41,18 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
     /**
      * Returns the factory for one swarm. No resources are opened until {@link #connect}.
      *
-     * @param lasting whether the swarm has a data directory
+     * @param earlier the factories that were already made for other nodes of the same swarm
      */
-    ContainerRuntimes forSwarm(Time time, boolean lasting);
+    ContainerRuntimes forSwarm(Application swarm, List<ContainerRuntimes> earlier);
   }
+
+  /**
+   * The settings of an embedded swarm that the runtimes of {@code docker()} need.
+   *
+   * @param dataDirectory the swarm's data directory, or null if it has none
+   * @param nodes the names of the nodes with which the swarm starts
+   */
+  record Application(Time time, @Nullable Path dataDirectory, List<String> nodes) {}
 
   /**
    * Returns the provider on the class path.

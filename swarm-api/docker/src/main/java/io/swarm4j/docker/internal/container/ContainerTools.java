@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * The clients and threads with which a server or a test runs containers on one engine. Closing the
@@ -37,16 +38,22 @@ public final class ContainerTools implements AutoCloseable {
   private final OpenOperations<Interaction> commands = new OpenOperations<>();
   private volatile boolean closed;
 
-  /** Takes over a connection, and blocks while it asks the engine for its description. */
+  /**
+   * Takes over a connection, and blocks while it asks the engine for its description.
+   *
+   * @param record returns the record of the images that were pulled on the described engine
+   */
   public ContainerTools(
       Time time,
       EngineConnection engine,
       PullPolicy policy,
       RegistryCredentials credentials,
-      PulledImages pulled) {
+      Function<EngineDescription, PulledImages> record) {
     this.engine = engine;
+    PulledImages pulled;
     try {
       this.description = new EngineDescription(engine);
+      pulled = record.apply(description);
     } catch (RuntimeException failure) {
       engine.close();
       throw failure;

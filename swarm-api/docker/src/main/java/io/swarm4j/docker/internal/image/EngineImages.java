@@ -28,8 +28,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -62,13 +60,6 @@ public final class EngineImages {
   private final PullWatch watch;
   private final PulledImages pulled;
 
-  /**
-   * Prevents an image from being removed while a task looks up or records its image. Tasks take the
-   * read lock, and the removal of an image takes the write lock. A task releases the lock while it
-   * waits for a registry, so that a hanging registry does not stop the removal of other images.
-   */
-  private final ReadWriteLock preparing = new ReentrantReadWriteLock();
-
   private final Supplier<String> node;
 
   public EngineImages(
@@ -88,6 +79,11 @@ public final class EngineImages {
     this.logins = new RegistryLogins(credentials, StoredLogins.ofUser());
   }
 
+  /** Returns the record of the images that were pulled for tasks. */
+  public PulledImages record() {
+    return pulled;
+  }
+
   /**
    * Ensures that the engine has a task's image, pulling it if the pull policy requires that. If the
    * pull fails but the engine has a local copy, the copy is used.
@@ -99,7 +95,7 @@ public final class EngineImages {
   public InspectImageResponse ensure(
       TaskContext task, Consumer<Reason> progress, Consumer<AutoCloseable> cancel)
       throws InterruptedException {
-    preparing.readLock().lockInterruptibly();
+    pulled.preparing().readLock().lockInterruptibly();
     try {
       if (pulled.hasUnsettledPulls()) {
         review();
@@ -109,7 +105,7 @@ public final class EngineImages {
       pulled.used(new ImageUse(task.scope(), image), id(found), time.now());
       return found;
     } finally {
-      preparing.readLock().unlock();
+      pulled.preparing().readLock().unlock();
     }
   }
 
@@ -283,7 +279,7 @@ public final class EngineImages {
       pulled.listed(pull, store.images().orElse(null));
       Optional<String> id;
       String denial;
-      preparing.readLock().unlock();
+      pulled.preparing().readLock().unlock();
       try {
         id = result(image, download.run(tried));
         // A successful pull by digest does not prove access to the registry if the engine may
@@ -292,7 +288,7 @@ public final class EngineImages {
             image.contains("@") && id.isPresent() && pulled.mayBeCached(pull, id.get());
         denial = mayBeCached ? denial(image, tried) : "";
       } finally {
-        preparing.readLock().lock();
+        pulled.preparing().readLock().lock();
       }
       if (id.isPresent()) {
         Instant at = store.clock().orElseGet(time::now);
@@ -362,11 +358,11 @@ public final class EngineImages {
    * is skipped if the engine is so slow that such a moment does not come in time.
    */
   void exclusively(Runnable removal) throws InterruptedException {
-    if (preparing.writeLock().tryLock(MAX_LOCK_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
+    if (pulled.preparing().writeLock().tryLock(MAX_LOCK_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
       try {
         removal.run();
       } finally {
-        preparing.writeLock().unlock();
+        pulled.preparing().writeLock().unlock();
       }
     }
   }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +28,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +56,9 @@ import org.slf4j.LoggerFactory;
  * there. A doubtful image is treated as private and is never removed, which is safe whoever has
  * brought it.
  *
+ * <p>The nodes of an embedded swarm share one instance through {@link ImageRecords}, and count as
+ * one node here.
+ *
  * <p>This class is thread-safe. Methods that change the information block until it has been written
  * to the file.
  */
@@ -67,6 +74,11 @@ public final class PulledImages {
   private final Set<Pull> pulls = new LinkedHashSet<>();
   private volatile List<ImageUse> uses = List.of();
   private byte[] saved = new byte[0];
+  private boolean closed;
+  private final ReadWriteLock preparing = new ReentrantReadWriteLock();
+
+  /** A hash of the content of each {@linkplain #merge merged} file, by the file's name. */
+  private final Map<String, String> merged = new TreeMap<>();
 
   /** A pull that is running or unsettled. */
   static final class Pull {
@@ -154,6 +166,17 @@ public final class PulledImages {
 
     /** The engine's time after which anything that happens to the image is the operator's doing. */
     private Instant lastPulled = Instant.EPOCH;
+
+    /** Adds what another record knows about access to this image, and about its uses. */
+    private void unite(Image other) {
+      references.addAll(other.references);
+      permittedScopes.addAll(other.permittedScopes);
+      uses.addAll(other.uses);
+      isPublic |= other.isPublic;
+      doubtful &= other.doubtful;
+      unneededSince = null;
+      lastUsed = Collections.max(List.of(lastUsed, other.lastUsed));
+    }
   }
 
   /**
@@ -176,6 +199,57 @@ public final class PulledImages {
       }
       collectUses();
     }
+  }
+
+  /**
+   * Adds the content of another record's file, which stays unchanged. The same content is merged
+   * only once, because it would otherwise bring back entries that have been dropped since.
+   *
+   * @param ofSameEngine whether the file certainly describes this engine. Otherwise it protects
+   *     private images, but makes no image removable
+   * @throws UnavailableException if the file cannot be read
+   */
+  synchronized void merge(Path source, boolean ofSameEngine) {
+    PulledImages other = new PulledImages(source);
+    String hash =
+        UUID.nameUUIDFromBytes(other.write().without("merged").toString().getBytes(UTF_8))
+            .toString();
+    if (hash.equals(merged.put(String.valueOf(source.getFileName()), hash))) {
+      return;
+    }
+    other.images.forEach(
+        (id, theirs) -> {
+          Image own = images.putIfAbsent(id, theirs);
+          if (own == null) {
+            theirs.removable &= ofSameEngine;
+            return;
+          }
+          own.unite(theirs);
+          if (ofSameEngine) {
+            own.removable &= theirs.removable;
+            own.lastPulled = Collections.min(List.of(own.lastPulled, theirs.lastPulled));
+          }
+        });
+    pulls.addAll(other.pulls);
+    save();
+  }
+
+  /**
+   * Returns the lock that prevents an image from being removed while a task looks up or records its
+   * image. Tasks take the read lock, and the removal of an image takes the write lock. A task
+   * releases the lock while it waits for a registry, so that a hanging registry does not stop the
+   * removal of other images.
+   */
+  ReadWriteLock preparing() {
+    return preparing;
+  }
+
+  /**
+   * Stops writing to the file, so that a pull that ends late cannot overwrite the next run's
+   * record.
+   */
+  synchronized void close() {
+    closed = true;
   }
 
   /**
@@ -580,7 +654,7 @@ public final class PulledImages {
    */
   private void save() {
     collectUses();
-    if (file == null) {
+    if (file == null || closed) {
       return;
     }
     byte[] content = write().toString().getBytes(UTF_8);
@@ -631,6 +705,9 @@ public final class PulledImages {
         pull.ofOperator.forEach(node.putArray("before")::add);
       }
     }
+    if (!merged.isEmpty()) {
+      merged.forEach(root.putObject("merged")::put);
+    }
     return root;
   }
 
@@ -641,6 +718,9 @@ public final class PulledImages {
    *     record
    */
   private void read(JsonNode root, Instant written) {
+    root.path("merged")
+        .properties()
+        .forEach(each -> merged.put(each.getKey(), each.getValue().asText()));
     List<String> repaired = new ArrayList<>();
     for (JsonNode node : root.required("images")) {
       Image image = new Image();

@@ -168,7 +168,7 @@ public final class PodRuntimes implements ContainerRuntimes {
           engines.get(),
           PullPolicy.MISSING,
           RegistryCredentials.STORED,
-          new PulledImages(null));
+          described -> new PulledImages(null));
     } catch (UnavailableException absent) {
       if (services.isEmpty()) {
         throw absent;

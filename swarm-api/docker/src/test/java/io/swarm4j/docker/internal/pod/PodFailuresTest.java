@@ -80,7 +80,7 @@ class PodFailuresTest {
                 EngineConnection.open(proxy.address(), LIMIT),
                 PullPolicy.NEVER,
                 RegistryCredentials.STORED,
-                new PulledImages(null)));
+                described -> new PulledImages(null)));
   }
 
   @AfterEach
