@@ -17,11 +17,17 @@ import java.util.regex.Pattern;
  * @param rootGid the host's group id for root in containers
  * @param sharesFiles whether this JVM sees the same files as the engine, which is not the case if
  *     the JVM runs in a container
+ * @param rootless whether the engine runs as an ordinary user, who is root in its containers
  */
 public record EngineSettings(
-    String logDriver, long rootUid, long rootGid, boolean sharesFiles, DaemonOptions options) {
+    String logDriver,
+    long rootUid,
+    long rootGid,
+    boolean sharesFiles,
+    boolean rootless,
+    DaemonOptions options) {
   public static final EngineSettings DEFAULT =
-      new EngineSettings("", 0, 0, false, DaemonOptions.NONE);
+      new EngineSettings("", 0, 0, false, false, DaemonOptions.NONE);
 
   /**
    * Matches the data directory of an engine with {@code userns-remap}, whose name is the remapped
@@ -44,6 +50,7 @@ public record EngineSettings(
         remaps ? Long.parseLong(ids.group(1)) : 0,
         remaps ? Long.parseLong(ids.group(2)) : 0,
         local && Files.isDirectory(Path.of(root)),
+        info.path("SecurityOptions").toString().contains("name=rootless"),
         local ? DaemonOptions.find(Path.of("/proc"), Path.of(root)) : DaemonOptions.NONE);
   }
 

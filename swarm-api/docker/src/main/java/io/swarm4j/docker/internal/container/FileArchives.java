@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.container;
 
+import com.github.dockerjava.api.exception.DockerException;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
@@ -7,12 +8,15 @@ import io.swarm4j.docker.internal.image.BuildContext;
 import io.swarm4j.model.FileTarget;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /** Copies secrets and configs into containers through the engine's API. */
 public final class FileArchives {
+  private static final int NOT_FOUND = 404;
+
   private FileArchives() {}
 
   /**
@@ -22,11 +26,44 @@ public final class FileArchives {
    */
   public static void copy(
       EngineConnection engine, Map<String, TaskFile> files, String container, String folder) {
+    Map<String, Map<String, TaskFile>> byFolder = new LinkedHashMap<>();
+    files.forEach(
+        (name, file) -> {
+          String path = (folder + "/" + name).replaceAll("/+", "/");
+          byFolder.computeIfAbsent(parent(path), first -> new LinkedHashMap<>()).put(path, file);
+        });
+    byFolder.forEach((parent, siblings) -> unpack(engine, siblings, container, parent));
+  }
+
+  /**
+   * Unpacks files in the deepest of their folders that exists. Engines follow a link in the path of
+   * that folder, such as {@code /var/run}, but some refuse a link in the path of an archive's
+   * entry.
+   *
+   * @param files the files by their absolute paths
+   */
+  private static void unpack(
+      EngineConnection engine, Map<String, TaskFile> files, String container, String folder) {
+    try {
+      engine.putArchive(container, folder, archive(files, folder));
+    } catch (DockerException refused) {
+      if (folder.equals("/") || refused.getHttpStatus() != NOT_FOUND) {
+        throw refused;
+      }
+      unpack(engine, files, container, parent(folder));
+    }
+  }
+
+  private static String parent(String path) {
+    return path.substring(0, Math.max(1, path.lastIndexOf('/')));
+  }
+
+  private static byte[] archive(Map<String, TaskFile> files, String folder) {
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     try (TarArchiveOutputStream tar = BuildContext.newArchive(archive)) {
       for (Map.Entry<String, TaskFile> file : files.entrySet()) {
         FileTarget target = file.getValue().target();
-        TarArchiveEntry entry = new TarArchiveEntry(file.getKey());
+        TarArchiveEntry entry = new TarArchiveEntry(file.getKey().substring(folder.length()));
         entry.setMode(target.mode());
         entry.setUserId(number(target.uid()));
         entry.setGroupId(number(target.gid()));
@@ -35,7 +72,7 @@ public final class FileArchives {
     } catch (IOException unwritable) {
       throw EngineFailures.startFailed(unwritable);
     }
-    engine.putArchive(container, folder, archive.toByteArray());
+    return archive.toByteArray();
   }
 
   private static long number(String id) {

@@ -1,6 +1,7 @@
 package io.swarm4j.docker.internal.server;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Volume;
 import com.github.dockerjava.api.model.VolumesFrom;
@@ -10,6 +11,7 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.EngineContainers;
 import io.swarm4j.docker.internal.container.FileArchives;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import java.util.ArrayList;
@@ -19,10 +21,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Copies the secrets and configs of a task into its container, where {@link TaskFiles} cannot
- * provide them. The copies are on the engine's disk until the container is removed.
+ * provide them with their owners. The copies are on the engine's disk until the container is
+ * removed.
  *
  * <p>A file cannot be copied to a read-only place or into another mount. Such a file is copied into
  * an anonymous volume, and mounted from there. The engine accepts files only for a container, so a
@@ -31,6 +35,10 @@ import java.util.stream.Collectors;
 final class CopiedFiles {
   /** The path of the anonymous volume in the container. */
   static final String VOLUME = "/.swarm4j-files";
+
+  /** The paths at which the engine itself mounts something when it starts a container. */
+  private static final List<String> ENGINE_MOUNTS =
+      List.of("/dev", "/etc/hosts", "/etc/hostname", ResolverFile.PATH);
 
   private final EngineConnection engine;
   private final TaskContext task;
@@ -43,15 +51,42 @@ final class CopiedFiles {
     ContainerSpec spec = task.service().task().container();
     for (TaskFile file : task.files()) {
       if (spec.readOnly()
-          || spec.mounts().stream()
+          || Stream.concat(ENGINE_MOUNTS.stream(), spec.mounts().stream().map(Mount::target))
               .anyMatch(
                   mount ->
-                      (file.path() + "/").startsWith(mount.target().replaceFirst("/*$", "/")))) {
+                      isBelow(file.path(), mount)
+                          || isBelow(withoutLink(file.path()), withoutLink(mount)))) {
         inVolume.put(Integer.toString(inVolume.size()), file);
       } else {
         direct.put(file.path(), file);
       }
     }
+  }
+
+  private static boolean isBelow(String path, String folder) {
+    return (path + "/").startsWith(folder.replaceFirst("/*$", "/"));
+  }
+
+  /** Resolves {@code /var/run}, which is a link to {@code /run} in most images. */
+  private static String withoutLink(String path) {
+    return path.replaceFirst("^/var/run(?=/|$)", "/run");
+  }
+
+  /**
+   * Returns why a copy could not follow new versions in the running task, or an empty string if it
+   * can.
+   */
+  String obstacleToChanges() {
+    return inVolume.values().stream()
+        .filter(file -> file.onChange().reachesRunningTasks())
+        .findFirst()
+        .map(
+            file ->
+                "a copy of "
+                    + file.path()
+                    + " in a read-only container or inside a mount could not follow its change policy "
+                    + file.onChange())
+        .orElse("");
   }
 
   /**
@@ -66,7 +101,12 @@ final class CopiedFiles {
     String id =
         inVolume.isEmpty() ? create.apply(List.of(), List.of()) : createWithVolume(labels, create);
     if (!direct.isEmpty()) {
-      FileArchives.copy(engine, direct, id, "/");
+      try {
+        FileArchives.copy(engine, direct, id, "/");
+      } catch (DockerException refused) {
+        Closeables.undoAfter(refused, () -> new EngineContainers(engine).remove(id));
+        throw refused;
+      }
     }
     return id;
   }

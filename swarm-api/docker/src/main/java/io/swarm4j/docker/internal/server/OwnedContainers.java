@@ -3,6 +3,7 @@ package io.swarm4j.docker.internal.server;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.VolumesFrom;
@@ -212,24 +213,51 @@ public final class OwnedContainers {
     Attachments networks =
         ofNode == null ? networking.attach(task) : networking.attachLocally(task, ofNode.name());
     boolean mayCopy = mayCopyFiles && !task.files().isEmpty();
-    if (!mayCopy || files.canProvide(task, settings.get(), engine.isPodman())) {
-      Map<String, Path> written = files.write(task, resolver(task, networks), settings.get());
+    if (mayCopy && !files.canProvide(task, settings.get(), engine.isPodman())) {
+      return createWithCopies(task, networks, mounts);
+    }
+    List<String> exposed = mayCopy ? files.exposed(task, settings.get()) : List.of();
+    String obstacle = exposed.isEmpty() ? "" : new CopiedFiles(engine, task).obstacleToChanges();
+    if (!exposed.isEmpty() && obstacle.isEmpty()) {
       try {
-        return create(
-            new ContainerPlan(owner, task, logDriver.get(), networks, mounts, written), List.of());
-      } catch (TaskFailure refused) {
-        // An engine in a virtual machine has a local socket too, and names the file that it lacks.
-        if (!mayCopy
-            || written.values().stream()
-                .noneMatch(
-                    file ->
-                        String.valueOf(refused.getMessage())
-                            .contains(String.valueOf(file.getParent())))) {
-          throw refused;
-        }
-        files.delete(task.task().id());
+        return createWithCopies(task, networks, mounts);
+      } catch (DockerException | TaskFailure refused) {
+        obstacle =
+            "the engine has refused to copy the task's files ("
+                + EngineFailures.text(refused)
+                + ")";
       }
     }
+    Map<String, Path> written = files.write(task, resolver(task, networks), settings.get());
+    try {
+      String id =
+          create(
+              new ContainerPlan(owner, task, logDriver.get(), networks, mounts, written),
+              List.of());
+      if (!exposed.isEmpty()) {
+        LOG.warn(
+            "task={} has the files {} with the owner of this JVM instead of root, because {}. A user with that id in the container can read them, and root without capabilities cannot. Remove the cause, or run the JVM as root.",
+            task.name(),
+            exposed,
+            obstacle);
+      }
+      return id;
+    } catch (TaskFailure refused) {
+      // An engine in a virtual machine has a local socket too, and names the file that it lacks.
+      if (!mayCopy
+          || written.values().stream()
+              .noneMatch(
+                  file ->
+                      String.valueOf(refused.getMessage())
+                          .contains(String.valueOf(file.getParent())))) {
+        throw refused;
+      }
+      files.delete(task.task().id());
+      return createWithCopies(task, networks, mounts);
+    }
+  }
+
+  private String createWithCopies(TaskContext task, Attachments networks, List<Mount> mounts) {
     return new CopiedFiles(engine, task)
         .create(
             labels(task),

@@ -44,6 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class TaskFiles {
   private static final String PURPOSE = "docker";
   private static final String NOTE = "container.properties";
+  private static final int READ_BY_OTHERS = 0004;
   private static final Logger LOG = LoggerFactory.getLogger(TaskFiles.class);
 
   private final EngineAddress engine;
@@ -167,16 +168,33 @@ public final class TaskFiles {
     return MemoryFolder.isPossible(engine);
   }
 
-  /** Checks whether {@link #write} can give all files of a task their owners. */
+  /** Checks whether {@link #write} can provide all files of a task. See also {@link #exposed}. */
   boolean canProvide(TaskContext task, EngineSettings settings, boolean podman) {
-    boolean setsOwners = "root".equals(System.getProperty("user.name"));
     // Podman would create a folder in place of a file that it does not see.
     return isPossible()
         && (!podman || settings.sharesFiles())
-        && (setsOwners
+        && (setsOwners()
             || task.files().stream()
                 .map(file -> settings.onMachine(file.target()))
                 .allMatch(target -> target.uid().equals("0") && target.gid().equals("0")));
+  }
+
+  private static boolean setsOwners() {
+    return "root".equals(System.getProperty("user.name"));
+  }
+
+  /**
+   * Returns the paths of the files that would have the wrong readers if {@link #write} provided
+   * them. An ordinary user's JVM owns the files of root itself, which matters if their mode hides
+   * them from others. With a rootless engine, that user is root in the container.
+   */
+  List<String> exposed(TaskContext task, EngineSettings settings) {
+    return setsOwners() || settings.rootless()
+        ? List.of()
+        : task.files().stream()
+            .filter(file -> (file.target().mode() & READ_BY_OTHERS) == 0)
+            .map(TaskFile::path)
+            .toList();
   }
 
   /** Checks whether the given files of a task are in the task's directory. */

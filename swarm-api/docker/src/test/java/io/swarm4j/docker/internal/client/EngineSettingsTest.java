@@ -55,6 +55,15 @@ class EngineSettingsTest {
   }
 
   @Test
+  void anEngineIsRootlessOnlyIfItSaysSo() {
+    ObjectNode info = JsonNodeFactory.instance.objectNode();
+    assertThat(EngineSettings.of(info, REMOTE).rootless()).isFalse();
+
+    info.putArray("SecurityOptions").add("name=seccomp,profile=builtin").add("name=rootless");
+    assertThat(EngineSettings.of(info, REMOTE).rootless()).isTrue();
+  }
+
+  @Test
   void ownersOfFilesAreShiftedOnlyWhereUsersAreRemapped() {
     ObjectNode info = JsonNodeFactory.instance.objectNode().put("DockerRootDir", "/d/2000.3000");
     FileTarget secret = new FileTarget("pw", "7", "0", 0400);
@@ -67,9 +76,11 @@ class EngineSettingsTest {
 
   @Test
   void aLogDriverThatWasChosenIsFollowed() {
-    assertThat(new EngineSettings("journald", 0, 0, false, DaemonOptions.NONE).hasOwnLogging())
+    assertThat(
+            new EngineSettings("journald", 0, 0, false, false, DaemonOptions.NONE).hasOwnLogging())
         .isTrue();
-    assertThat(new EngineSettings("json-file", 0, 0, false, DaemonOptions.NONE).hasOwnLogging())
+    assertThat(
+            new EngineSettings("json-file", 0, 0, false, false, DaemonOptions.NONE).hasOwnLogging())
         .isFalse();
   }
 

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that mount options are rejected if Podman would ignore or misinterpret them. */
 class PodmanMountsTest {
-  private static final EngineSettings NEAR = new EngineSettings("", 0, 0, true, DaemonOptions.NONE);
+  private static final EngineSettings NEAR =
+      new EngineSettings("", 0, 0, true, false, DaemonOptions.NONE);
 
   static Stream<Arguments> unsupported() {
     Mount volume = Mount.volume("data", "/data");
