@@ -102,6 +102,84 @@ class OrderedTransactionsTest {
         .isEqualTo(expected);
   }
 
+  /**
+   * Makes the same random calls as a burst at the follower, and one by one at the leader. The calls
+   * have up to three writes, and removals also reach records through their owners.
+   */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aWatchReportsTheSameRemovalsForABurstAsForSingleCalls(int seed) {
+    Records<String> singles = cluster.leader.records("single", Records.Codec.TEXT);
+    List<String> expected = removalsOf(singles);
+    List<String> reported = removalsOf(atLeader);
+    Random random = new Random(seed);
+    List<Long> draws = random.longs(200).boxed().toList();
+    for (long draw : draws) {
+      var unused = cluster.leader.transactAsync("s" + draw, randomWrites(draw, singles));
+      time.advance(Duration.ofMillis(10));
+    }
+    for (long draw : draws) {
+      call(randomWrites(draw, notes));
+      switch (random.nextInt(40)) {
+        case 0 -> cluster.loseAnswers();
+        case 1, 2, 3 -> cluster.heal();
+        case 4, 5 -> time.advance(Duration.ofMillis(random.nextInt(1200)));
+        default -> {}
+      }
+    }
+    cluster.heal();
+    time.advance(WHILE);
+
+    assertThat(reported).isNotEmpty().containsExactlyInAnyOrderElementsOf(expected);
+  }
+
+  private List<String> removalsOf(Records<String> records) {
+    List<String> removed = new ArrayList<>();
+    var unused =
+        records.watch(
+            (name, value) -> {
+              if (value.isEmpty()) {
+                removed.add(name);
+              }
+            });
+    time.advance(WHILE);
+    return removed;
+  }
+
+  private static Consumer<SwarmTransaction> randomWrites(long seed, Records<String> records) {
+    return tx -> {
+      Random random = new Random(seed);
+      for (int left = 1 + random.nextInt(3); left > 0; left--) {
+        int number = random.nextInt(12);
+        switch (random.nextInt(4)) {
+          case 0 -> tx.remove(records, "n" + number);
+          case 1 ->
+              tx.put(records, "n" + (number + 1), "" + seed).ownedBy(records, "n" + number / 2);
+          default -> tx.put(records, "n" + number, "" + seed);
+        }
+      }
+    };
+  }
+
+  @Test
+  void aBurstThatRemovesOtherRecordsThanItCreatesTakesFewRoundTrips() {
+    cluster.leader.transact(
+        "fill", tx -> IntStream.range(0, 400).forEach(i -> tx.put(atLeader, "old" + i, "")));
+    assertThat(notes.list()).hasSize(400);
+    int before = cluster.sends();
+
+    for (int i = 0; i < 400; i++) {
+      String old = "old" + i;
+      put("new" + i, i);
+      put(old, "last value");
+      call(tx -> tx.remove(notes, old));
+    }
+    time.advance(WHILE);
+
+    assertThat(atLeader.list()).hasSize(400).allMatch(each -> each.name().startsWith("new"));
+    assertThat(cluster.sends() - before).isLessThan(5);
+  }
+
   @Test
   void aBurstOnOneRecordTakesFewRoundTripsAndLeavesItsLastValue() {
     int before = cluster.sends();

@@ -1,13 +1,19 @@
 package io.swarm4j.internal.records;
 
+import io.swarm4j.model.Id;
 import io.swarm4j.model.RecordId;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.write.internal.Premise;
 import io.swarm4j.write.internal.RequestContext;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -95,19 +101,53 @@ final class CommitBatch {
     int conflicts = runs.getAndIncrement();
     int halvings = Math.min(Math.max(0, conflicts - 1), Integer.SIZE - 1);
     List<PendingCommit> taken = commits.subList(0, Math.max(1, commits.size() >> halvings));
-    Set<Premise.Key> targets = new LinkedHashSet<>();
-    taken.forEach(commit -> targets.addAll(commit.writes().targets()));
-    List<Premise> premises = targets.stream().map(key -> key.asIn(tx)).toList();
-    List<Long> revisions = new ArrayList<>();
+    Map<Premise.Key, Premise> before = new HashMap<>();
     for (PendingCommit commit : taken) {
-      revisions.add(commit.writeTo(tx));
-      commit.writes().dependencies().forEach(targets::remove);
+      commit.writes().targets().forEach(key -> before.computeIfAbsent(key, any -> key.asIn(tx)));
     }
+    List<Long> revisions = writeUntilHiddenRemoval(tx, taken);
+    List<PendingCommit> written = taken.subList(0, revisions.size());
+    Set<Premise.Key> targets = new LinkedHashSet<>();
+    written.forEach(commit -> targets.addAll(commit.writes().targets()));
+    List<Premise> premises =
+        targets.stream().map(before::get).filter(each -> !each.isOfJobWrittenIn(tx)).toList();
+    written.forEach(commit -> commit.writes().dependencies().forEach(targets::remove));
     return new Outcome(
-        tx.revision(),
-        revisions,
-        premises.stream().filter(each -> !each.isOfJobWrittenIn(tx)).toList(),
-        conflicts == 0 ? List.of() : records(targets));
+        tx.revision(), revisions, premises, conflicts == 0 ? List.of() : records(targets));
+  }
+
+  /**
+   * Applies transactions in their order, and returns their revisions. Stops before a transaction
+   * that creates an object which an earlier one has deleted, or the reverse. A commit has one
+   * change for each object, so no watch would see that deletion.
+   */
+  private static List<Long> writeUntilHiddenRemoval(Transaction tx, List<PendingCommit> commits) {
+    StoreTransaction whole = (StoreTransaction) Confinement.whole(tx);
+    Set<Id> earlier = new HashSet<>();
+    List<Long> revisions = new ArrayList<>();
+    for (PendingCommit commit : commits) {
+      StoreTransaction.Savepoint start = whole.savepoint();
+      long revision = commit.writeTo(tx);
+      Set<Id> own = createdOrDeleted(whole.journal().subList(start.journalSize(), whole.size()));
+      if (own.stream().anyMatch(earlier::contains)) {
+        whole.rollback(start);
+        break;
+      }
+      earlier.addAll(own);
+      revisions.add(revision);
+    }
+    return revisions;
+  }
+
+  /** Returns the objects that exist either before or after a sequence of changes, but not both. */
+  private static Set<Id> createdOrDeleted(List<Change> changes) {
+    Set<Id> ids = new HashSet<>();
+    for (Change change : changes) {
+      if ((change.before() == null || change.after() == null) && !ids.add(change.id())) {
+        ids.remove(change.id());
+      }
+    }
+    return ids;
   }
 
   private static List<RecordId> records(Set<Premise.Key> keys) {
