@@ -103,7 +103,12 @@ final class HeldReleasesAreWhole implements Invariant {
             earlier != null
                 && earlier.stage() == Hold.Stage.FAILED
                 && hold.stage() != Hold.Stage.FAILED;
-        if (added || again) {
+        // A policy that dropped the job after a failed run must run it when it names it again.
+        boolean named =
+            before != null
+                && !before.spec().effectiveUpdate().before().contains(name)
+                && completed.getOrDefault(job.id(), 0) <= runs.getOrDefault(job.id(), 0);
+        if (added || again || named) {
           due.add(job.id());
         }
       }

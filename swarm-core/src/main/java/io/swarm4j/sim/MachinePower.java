@@ -339,6 +339,7 @@ final class MachinePower {
     View restored = Epochs.begin(backup, cluster.time().now());
     consensus.restore(restored);
     cluster.supervision().restored(restored);
+    cluster.balancers().restored(restored.revision());
     managers.forEach(this::startManager);
   }
 

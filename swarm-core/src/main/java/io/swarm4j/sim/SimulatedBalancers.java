@@ -37,6 +37,7 @@ final class SimulatedBalancers {
   private final List<Withdrawal> waiting = new ArrayList<>();
   private @Nullable String source;
   private View newest = View.EMPTY;
+  private long restoredAt;
   private boolean broadcastPlanned;
 
   private static final class Balancer {
@@ -91,6 +92,11 @@ final class SimulatedBalancers {
     }
     newest = view;
     planBroadcast();
+  }
+
+  /** Records that a restored swarm continues at the given revision. */
+  void restored(long revision) {
+    restoredAt = revision;
   }
 
   private void planBroadcast() {
@@ -185,13 +191,17 @@ final class SimulatedBalancers {
     };
   }
 
-  /** Returns the machines whose balancer still sends new connections to a task. */
+  /**
+   * Returns the machines whose balancer still sends new connections to a task. A balancer that is
+   * out of touch with a restored swarm is left out, because that swarm cannot know what it serves.
+   */
   List<String> serving(TaskId task) {
     List<String> serving = new ArrayList<>();
     balancers.forEach(
         (machine, balancer) -> {
           Task known = balancer.expired ? null : balancer.seen.task(task);
           if (known != null
+              && (balancer.inTouch || balancer.seen.revision() >= restoredAt)
               && known.isDesiredAlive()
               && known.state() == TaskState.RUNNING
               && isUp.test(machine)) {

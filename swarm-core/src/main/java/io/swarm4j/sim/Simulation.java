@@ -195,12 +195,12 @@ public final class Simulation {
 
   private static void converge(
       SimulatedCluster cluster, Function<SimulatedCluster, List<String>> look) {
-    Duration deadline = cluster.time().elapsed().plus(TIME_TO_SETTLE);
-    List<String> problems = look.apply(cluster);
-    while (!problems.isEmpty() && cluster.time().elapsed().compareTo(deadline) < 0) {
-      activateNodes(cluster);
-      cluster.pass(POLL_INTERVAL);
-      problems = look.apply(cluster);
+    List<String> problems = await(cluster, look);
+    // Each decision changes one service, so the number of services limits the rounds.
+    for (int left = cluster.view().services().size();
+        left > 0 && !problems.isEmpty() && VolumeDecisions.make(cluster);
+        left--) {
+      problems = await(cluster, look);
     }
     if (!problems.isEmpty()) {
       cluster
@@ -209,6 +209,19 @@ public final class Simulation {
               "desired and actual converge within a bound once faults cease",
               "after " + TIME_TO_SETTLE + ": " + problems.stream().limit(5).toList());
     }
+  }
+
+  /** Waits until there are no problems or the time is up, and returns the remaining problems. */
+  private static List<String> await(
+      SimulatedCluster cluster, Function<SimulatedCluster, List<String>> look) {
+    Duration deadline = cluster.time().elapsed().plus(TIME_TO_SETTLE);
+    List<String> problems = look.apply(cluster);
+    while (!problems.isEmpty() && cluster.time().elapsed().compareTo(deadline) < 0) {
+      activateNodes(cluster);
+      cluster.pass(POLL_INTERVAL);
+      problems = look.apply(cluster);
+    }
+    return problems;
   }
 
   /**

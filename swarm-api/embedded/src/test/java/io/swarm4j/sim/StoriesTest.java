@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs every scenario with some seeds. {@code examples/run simulate} runs more of them. */
 class StoriesTest {
   private static final int FAST_SEEDS = 1;
-  private static final int SEEDS = Repetitions.of(3, 20);
+  private static final int SEEDS = Repetitions.of(50, 200);
 
   static Stream<Arguments> scenarios() {
     return Scenarios.all().stream().map(scenario -> Arguments.of(scenario.name(), scenario));
