@@ -68,9 +68,9 @@ public interface Services {
   /**
    * Creates a service, or updates the service that has the same name, in one atomic step.
    *
-   * <p>If the service already has this spec, nothing changes. The service gets no new version, and
-   * a paused update stays paused. Every instance of a program can therefore call this method at
-   * every start, through any manager.
+   * <p>If the service already has this spec, it gets no new version. Every instance of a program
+   * can therefore call this method at every start, through any manager. A paused update is resumed
+   * only if its new task never started, for example without its image.
    *
    * <p>If the spec's {@code forceUpdate} counter is 0, the service keeps its current counter, so
    * that its tasks are not replaced again after a forced update. Applying the same spec also does

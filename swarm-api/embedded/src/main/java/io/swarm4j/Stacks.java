@@ -5,6 +5,7 @@ import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
@@ -18,7 +19,8 @@ import java.util.stream.Collectors;
 
 /**
  * Deploys and removes stacks. A stack consists of the services, networks, secrets and configs of
- * one compose file. Obtain an instance from {@link Swarm#stacks()}.
+ * one compose file, or of the services that a program {@linkplain #declare declares}. Obtain an
+ * instance from {@link Swarm#stacks()}.
  *
  * <pre>{@code
  * swarm.stacks().deploy("shop", Path.of("shop.yml"));
@@ -108,6 +110,35 @@ public interface Stacks {
    * @return a stage that completes with a summary of what was created, updated and removed
    */
   CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers);
+
+  /**
+   * Makes the given services the whole content of a stack, without waiting for their tasks to
+   * start. A program can call this method at each start, so that a service which the program has
+   * renamed or dropped does not keep running.
+   *
+   * <pre>{@code
+   * ServiceSpec db = ServiceSpec.of("db", "postgres:17");
+   * swarm.stacks().declare("shop", db, ServiceSpec.of("web", "adminer:4"));
+   * swarm.stacks().awaitConverged("shop", Duration.ofMinutes(5));
+   * }</pre>
+   *
+   * <p>Each spec is {@linkplain Services#apply(ServiceSpec) applied}, and keeps its name without a
+   * prefix. An existing service of that name joins the stack if it has no stack and no owner, which
+   * replaces none of its tasks. The stack's other services are removed, but their named volumes
+   * stay. A new service that writes to such a volume starts after the removed tasks have ended.
+   *
+   * @param name the name of the stack
+   * @param specs all services of the stack
+   * @return a summary of what was created, updated and removed
+   * @throws io.swarm4j.model.InvalidSpecException if a spec is invalid, two specs have the same
+   *     name, or there is no spec
+   * @throws ConflictException if a compose file has deployed the stack, or a service of one of the
+   *     names belongs to another stack or has an owner
+   * @since 0.12.0
+   */
+  default Deployment declare(String name, ServiceSpec... specs) {
+    throw new UnsupportedOperationException("declare");
+  }
 
   /**
    * Removes a stack with its services, networks, secrets and configs. Objects that other services

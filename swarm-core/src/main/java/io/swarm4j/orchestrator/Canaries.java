@@ -7,6 +7,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -101,7 +102,7 @@ final class Canaries {
             slot ->
                 tasks(state, service, slot).stream()
                     .filter(task -> task.desiredState() != TaskState.REMOVE)
-                    .filter(RestartHistory::endedByItself)
+                    .filter(TaskEnds::endedByItself)
                     .limit(1))
         .toList();
   }

@@ -8,6 +8,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
@@ -84,7 +85,7 @@ final class IdleAttempts {
   /** Checks whether a task has no outcome of its own, and is lost, stopped or not released yet. */
   private static boolean isIdle(Transaction tx, Task task) {
     return task.state().isTerminal()
-        ? !RestartHistory.endedByItself(task)
+        ? !TaskEnds.endedByItself(task)
         : !task.isDesiredAlive() || isHeldBack(task) || LostNodes.holds(tx, task);
   }
 

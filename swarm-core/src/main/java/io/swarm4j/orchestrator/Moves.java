@@ -20,6 +20,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -348,7 +349,7 @@ final class Moves {
       return;
     }
     Departure departure = new Departure(takeover.cause(), takeover.detail());
-    Duration pause = RestartHistory.endedByItself(successor) ? RETRY : Duration.ZERO;
+    Duration pause = TaskEnds.endedByItself(successor) ? RETRY : Duration.ZERO;
     for (Task task : Takeovers.predecessors(tx, successor)) {
       if (!pause.isZero()) {
         retries.add(task.id());

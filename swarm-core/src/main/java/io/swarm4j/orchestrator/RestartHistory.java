@@ -44,7 +44,7 @@ final class RestartHistory {
    * is always replaced.
    */
   boolean allows(RestartPolicy policy, Task ended, boolean job) {
-    if (!endedByItself(ended)) {
+    if (!TaskEnds.endedByItself(ended)) {
       return true;
     }
     RestartCondition condition = policy.condition();
@@ -84,28 +84,17 @@ final class RestartHistory {
    * or failed on its own.
    */
   void restarted(RestartPolicy policy, Task old, Instant at) {
-    if (policy.maxAttempts() > 0 && endedByItself(old)) {
+    if (policy.maxAttempts() > 0 && TaskEnds.endedByItself(old)) {
       restarts.add(at, 1);
       restarts.keepNewest(policy.maxAttempts());
     }
     Duration life = Duration.between(old.meta().createdAt(), at);
     boolean stable = life.compareTo(policy.backoff().stableAfter()) >= 0;
-    if (stable || !endedByItself(old)) {
+    if (stable || !TaskEnds.endedByItself(old)) {
       quickFailures = 0;
     } else if (!TaskEnds.wasKilledByFault(old)) {
       quickFailures++;
     }
-  }
-
-  /**
-   * Checks whether a task completed, failed or was rejected on its own, as opposed to being shut
-   * down or lost with its node.
-   */
-  static boolean endedByItself(Task task) {
-    return task.state().isTerminal()
-        && task.state() != TaskState.SHUTDOWN
-        && task.state() != TaskState.ORPHANED
-        && !(task.state() == TaskState.FAILED && LostNodes.isCutOff(task));
   }
 
   /**

@@ -16,6 +16,7 @@ import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.FailureAction;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.internal.Durations;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.DataPolicies;
@@ -84,6 +85,12 @@ final class Rollout {
    * task has failed and the old task is still running.
    */
   private final Set<SlotKey> retried = new HashSet<>();
+
+  /**
+   * The slots whose failed start has paused this update before. They are replaced one at a time,
+   * and no other slot is touched until they run.
+   */
+  private final Set<SlotKey> onTrial = new TreeSet<>();
 
   private int busy;
   private RolloutPhase phase = RolloutPhase.REPLACING;
@@ -212,10 +219,21 @@ final class Rollout {
     return phase == RolloutPhase.ENDED;
   }
 
+  /** Puts slots on trial. This method must be called before {@link #start}. */
+  void beginWith(List<SlotKey> failed) {
+    onTrial.addAll(failed);
+    failed.forEach(this::add);
+  }
+
   boolean mayStartAnother() {
-    return !hasEnded()
-        && !waiting.isEmpty()
-        && (policy.parallelism() == 0 || busy < policy.parallelism());
+    int limit = onTrial.isEmpty() ? policy.parallelism() : 1;
+    return !hasEnded() && nextSlot() != null && (limit == 0 || busy < limit);
+  }
+
+  private @Nullable SlotKey nextSlot() {
+    return onTrial.isEmpty()
+        ? waiting.peek()
+        : waiting.stream().filter(onTrial::contains).findFirst().orElse(null);
   }
 
   /**
@@ -249,7 +267,9 @@ final class Rollout {
         control.again();
         return;
       }
-      replace(tx, present, waiting.remove());
+      SlotKey slot = Objects.requireNonNull(nextSlot());
+      waiting.remove(slot);
+      replace(tx, present, slot);
     }
     if (!phase.awaitsProgress()) {
       return;
@@ -403,7 +423,7 @@ final class Rollout {
     Task begun = null;
     for (Task task : tx.tasksIn(service, slot)) {
       if (task.isDesiredAlive()) {
-        if (OutdatedTasks.isOutdated(tx, present, task)) {
+        if (OutdatedTasks.isOutdated(tx, present, task) || isStaleRestart(task)) {
           old.add(task);
         } else {
           // Uses this task as the replacement instead of creating another. An earlier leader
@@ -412,12 +432,13 @@ final class Rollout {
         }
       }
     }
-    if (old.isEmpty() && (begun == null || RolloutProof.isUpAndListening(begun))) {
-      // The slot needs no update any more, because it has been removed or already runs the new
-      // spec.
-      return;
-    }
-    if (begun == null && Updater.isOnClosedNode(tx, present, slot, restarts.placements())) {
+    // A slot needs no update if it has been removed or already runs the new spec.
+    boolean done =
+        old.isEmpty()
+            && (begun == null ? !needsAnotherTry(tx, slot) : RolloutProof.isUpAndListening(begun));
+    if (done
+        || (begun == null && Updater.isOnClosedNode(tx, present, slot, restarts.placements()))) {
+      onTrial.remove(slot);
       return;
     }
     List<Task> serving = old.stream().filter(task -> task.state() == TaskState.RUNNING).toList();
@@ -451,6 +472,26 @@ final class Rollout {
     } else {
       handleUnschedulable(tx, replacement, next);
     }
+  }
+
+  /**
+   * Checks whether a task of a slot on trial only waits for its restart delay. Its node may have
+   * prepared it before the cause of the failures was removed.
+   */
+  private boolean isStaleRestart(Task task) {
+    return onTrial.contains(task.slot())
+        && task.takeover() == null
+        && task.desiredState() == TaskState.READY;
+  }
+
+  /** Checks whether a slot is on trial, and its restart policy has left it without a task. */
+  private boolean needsAnotherTry(Transaction tx, SlotKey slot) {
+    return onTrial.contains(slot)
+        && tx.tasksIn(service, slot).stream()
+            .max(Takeovers.OLDEST_FIRST)
+            .filter(task -> task.desiredState() == TaskState.SHUTDOWN)
+            .filter(TaskEnds::hasNeverStarted)
+            .isPresent();
   }
 
   /**
@@ -553,7 +594,7 @@ final class Rollout {
   }
 
   private static boolean isGoneWithItsNode(Task task) {
-    return task.state().isTerminal() && !RestartHistory.endedByItself(task);
+    return task.state().isTerminal() && !TaskEnds.endedByItself(task);
   }
 
   /**
@@ -603,15 +644,18 @@ final class Rollout {
   private void markRunning(Transaction tx, Replacement replacement) {
     replacement.runningSince = tx.now();
     lastProgress = tx.now();
+    if (onTrial.remove(replacement.slot)) {
+      agenda.wake(service);
+    }
     settle(tx, replacement);
   }
 
   private void ended(Transaction tx, Replacement replacement, Task task) {
-    if (isMonitored(replacement)
-        && failures.merge(replacement.slot, 1, Integer::sum) == 1
-        && !hasEnded()
-        && watchesFailures()
-        && failedTooOften()) {
+    boolean isFirst =
+        isMonitored(replacement) && failures.merge(replacement.slot, 1, Integer::sum) == 1;
+    if (!hasEnded()
+        && (onTrial.contains(replacement.slot)
+            || (isFirst && watchesFailures() && failedTooOften()))) {
       fail(tx, "failure or early termination of task " + task.id());
       return;
     }
@@ -683,7 +727,7 @@ final class Rollout {
         return;
       }
     }
-    if (!Takeovers.predecessors(tx, task).isEmpty()) {
+    if (!Takeovers.predecessors(tx, task).isEmpty() || onTrial.contains(replacement.slot)) {
       waiting.add(replacement.slot);
       agenda.wake(service);
     }

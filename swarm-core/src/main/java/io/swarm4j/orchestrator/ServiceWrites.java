@@ -11,7 +11,6 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskSpec;
-import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdatePolicy.WhilePaused;
@@ -288,7 +287,7 @@ public final class ServiceWrites {
     ServiceSpec own = service.specAt(old.specVersion());
     boolean keepsItsOwn =
         isPaused(service)
-            && !RestartHistory.endedByItself(old)
+            && !TaskEnds.endedByItself(old)
             && OutdatedTasks.isOutdated(tx, service, old);
     return own != null && keepsItsOwn
         ? service
@@ -365,13 +364,8 @@ public final class ServiceWrites {
             .toList();
     return service.previousSpec() != null
         && !RolloutLog.wasCompleted(service)
-        && (tasks.stream().noneMatch(ServiceWrites::couldNotStart)
+        && (tasks.stream().noneMatch(TaskEnds::hasNeverStarted)
             || tasks.stream().anyMatch(task -> task.status().container() != null));
-  }
-
-  private static boolean couldNotStart(Task task) {
-    return task.state() == TaskState.REJECTED
-        || (TaskEnds.isOwnFailure(task) && task.status().container() == null);
   }
 
   /**

@@ -12,6 +12,7 @@ import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.util.Comparator;
@@ -112,7 +113,7 @@ public final class Takeovers {
       }
     }
     for (Task task : slot) {
-      if (RestartHistory.endedByItself(task) && task.meta().version() > last.meta().version()) {
+      if (TaskEnds.endedByItself(task) && task.meta().version() > last.meta().version()) {
         last = task;
       }
     }

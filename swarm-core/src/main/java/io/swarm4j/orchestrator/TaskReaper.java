@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LanClaims;
@@ -234,7 +235,7 @@ public final class TaskReaper implements Reconciler {
     return service != null
         && attempts(service) > 0
         && task.specVersion() == service.forSlot(task.slot()).specVersion()
-        && RestartHistory.endedByItself(task);
+        && TaskEnds.endedByItself(task);
   }
 
   private static int attempts(Service service) {

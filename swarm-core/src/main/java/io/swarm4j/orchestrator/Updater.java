@@ -21,6 +21,7 @@ import io.swarm4j.model.internal.AbortedRelease;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.model.internal.StaleImages;
+import io.swarm4j.orchestrator.internal.FailedStarts;
 import io.swarm4j.orchestrator.internal.Placements;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
@@ -258,7 +259,10 @@ public final class Updater implements Reconciler {
     String why = status == null ? "" : status.message();
     boolean begun = unfinished || running != null || RolloutLog.wasPaused(service);
     List<SlotKey> dirty = openSlots(tx, service, begun);
-    if (dirty.isEmpty() && (!unfinished || RolloutProof.isNeedless(tx, service))) {
+    List<SlotKey> failed = slotsOnTrial(tx, service, policy);
+    if (dirty.isEmpty()
+        && failed.isEmpty()
+        && (!unfinished || RolloutProof.isNeedless(tx, service))) {
       if (unfinished) {
         complete(tx, RolloutLog.begun(service, tx.now(), rollback, why), rollback);
       }
@@ -274,9 +278,26 @@ public final class Updater implements Reconciler {
     Rollout rollout =
         new Rollout(control, restarts, outcome, rollouts, service, policy, order, rollback, dirty);
     rollouts.add(rollout);
+    rollout.beginWith(failed);
     announce(
         tx, service, rollback, unfinished, noRoom.isEmpty() ? "" : "stop-first, because " + noRoom);
     rollout.start(tx);
+  }
+
+  /**
+   * Returns the slots with which an update must begin, because {@link FailedStarts} has resumed it.
+   * A later leader recognizes such an update by more failed slots than the policy tolerates.
+   */
+  private static List<SlotKey> slotsOnTrial(Transaction tx, Service service, UpdatePolicy policy) {
+    UpdateStatus status = service.updateStatus();
+    if (status == null || status.state() != State.UPDATING) {
+      return List.of();
+    }
+    List<SlotKey> failed = FailedStarts.slots(tx, service, status);
+    boolean intolerable =
+        policy.failureAction() != FailureAction.CONTINUE
+            && failed.size() > policy.maxFailureRatio() * tx.slotsOf(service.id()).size();
+    return intolerable || RolloutLog.wasPaused(service) ? failed : List.of();
   }
 
   /**

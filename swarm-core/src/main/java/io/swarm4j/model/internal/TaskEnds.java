@@ -53,6 +53,23 @@ public final class TaskEnds {
   }
 
   /**
+   * Returns whether the task completed, failed or was rejected, as opposed to being stopped by the
+   * swarm or lost with its node.
+   */
+  public static boolean endedByItself(Task task) {
+    return task.state() == TaskState.COMPLETE || isOwnFailure(task);
+  }
+
+  /** Returns whether the task failed before its program ran, for example without its image. */
+  public static boolean hasNeverStarted(Task task) {
+    TaskStatus status = task.status();
+    return task.state() == TaskState.REJECTED
+        || (isOwnFailure(task)
+            && status.container() == null
+            && !(status.reason() instanceof Reason.Exited));
+  }
+
+  /**
    * Returns whether the task ended because its node was lost, for example when the node restarted
    * or left the swarm. The task's state may be {@code SHUTDOWN} or {@code FAILED}.
    */

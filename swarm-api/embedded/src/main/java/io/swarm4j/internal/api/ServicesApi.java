@@ -30,6 +30,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.UsageReport;
 import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.orchestrator.internal.FailedStarts;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -112,7 +113,10 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
                 List.of(spec),
                 pins ->
                     host.submit(
-                        context, tx -> applied(tx, spec, pins, host.ids()::service, false))));
+                        context,
+                        tx ->
+                            FailedStarts.resume(
+                                tx, applied(tx, spec, pins, host.ids()::service, false)))));
   }
 
   public Service applied(

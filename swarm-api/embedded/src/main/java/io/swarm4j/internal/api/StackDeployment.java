@@ -32,6 +32,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.orchestrator.internal.FailedStarts;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.VersionedNames;
 import io.swarm4j.time.Ids;
@@ -86,8 +87,18 @@ final class StackDeployment {
     this.pins = pins;
   }
 
+  /** Deploys the services of {@link Stacks#declare}. */
+  Deployment declare() {
+    StackOwnership.requireDeclarable(tx, stack);
+    return write(Leftovers.PRUNE);
+  }
+
   Deployment run(Leftovers leftovers) {
     StackOwnership.requireNames(tx, stack);
+    return write(leftovers);
+  }
+
+  private Deployment write(Leftovers leftovers) {
     List<ComposeFault> missing = missingExternals();
     missing.forEach(external -> reportedExternals.add(external.value()));
     stack.networks().forEach(spec -> collect(spec.name(), () -> network(spec)));
@@ -249,7 +260,9 @@ final class StackDeployment {
     // a compose file has no such list.
     asked = asked.withLeftOut(present.spec().leftOut());
     AppliedSpec applied = AppliedSpec.of(present, asked, pins, admission, false);
-    ServiceSpec spec = applied.spec();
+    // An adopted service whose release was rolled back keeps a spec that lacks the stack's label.
+    ServiceSpec spec =
+        applied.spec().withLabels(StackOwnership.labels(applied.spec().labels(), stack.name()));
     if (applied.isAbandoned()) {
       warnings.add(
           spec.name()
@@ -260,12 +273,9 @@ final class StackDeployment {
               + present.abandonedVersion()
               + ") to try it again");
     }
-    if (present.spec().equals(spec)) {
-      unchanged.add("service " + spec.name());
-    } else {
-      ServiceWrites.update(tx, present, spec);
-      updated.add("service " + spec.name());
-    }
+    boolean same = present.spec().equals(spec);
+    FailedStarts.resume(tx, same ? present : ServiceWrites.update(tx, present, spec));
+    (same ? unchanged : updated).add("service " + spec.name());
     if (present.spec().task().equals(spec.task())) {
       warnOfStaleVersions(spec);
     }

@@ -1,20 +1,28 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.compose.Stack;
+import io.swarm4j.model.Check;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.Names;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,6 +108,74 @@ public final class StackOwnership {
       throw new ConflictException(
           ConflictException.Kind.EXISTS,
           "stack " + stack.name() + " is not deployed: " + String.join("; ", taken));
+    }
+  }
+
+  /**
+   * Returns the stack of services that a program has declared. Its specs lose the label by which a
+   * stack from a file is recognized.
+   *
+   * @throws InvalidSpecException if the name is invalid, or the list is empty or repeats a name
+   */
+  static Stack declared(String name, List<ServiceSpec> specs) {
+    Check check =
+        Names.dnsLabel(Check.of("declare"), name, "name")
+            .that(
+                !specs.isEmpty(),
+                Fault.Code.MISSING,
+                "specs",
+                specs,
+                "at least one service; to remove all services, call stacks().remove");
+    Set<String> names = new HashSet<>();
+    List<ServiceSpec> services = new ArrayList<>();
+    for (ServiceSpec spec : specs) {
+      check.that(
+          names.add(spec.name().toLowerCase(Locale.ROOT)),
+          Fault.Code.DUPLICATE,
+          "specs[" + services.size() + "].name",
+          spec.name(),
+          "a name that no other service of the stack has");
+      Map<String, String> labels = new LinkedHashMap<>(spec.labels());
+      labels.remove(Stack.IMAGE_LABEL);
+      services.add(spec.withLabels(labels));
+    }
+    check.orThrow();
+    return new Stack(name, services, List.of(), List.of(), List.of(), List.of(), List.of());
+  }
+
+  /**
+   * Checks that a declared stack does not come from a file, and that each existing service of one
+   * of its names belongs to the stack or to nobody.
+   *
+   * @throws ConflictException otherwise
+   */
+  static void requireDeclarable(State state, Stack stack) {
+    List<String> refused = new ArrayList<>();
+    if (state.services().stream()
+        .filter(service -> !service.isRemoved() && stack.name().equals(of(service)))
+        .anyMatch(service -> service.spec().labels().containsKey(Stack.IMAGE_LABEL))) {
+      refused.add("a compose file has deployed it (choose another name, or remove that stack)");
+    }
+    for (ServiceSpec spec : stack.services()) {
+      Service present = state.serviceNamed(spec.name());
+      if (present == null || stack.name().equals(of(present))) {
+        continue;
+      }
+      if (of(present) != null) {
+        refused.add(taken("service", spec.name(), of(present)));
+      } else if (present.meta().owner() != null || WorkerLabels.isWorker(present.spec())) {
+        refused.add(
+            "service "
+                + spec.name()
+                + " already exists and belongs to "
+                + (present.meta().owner() == null ? "a declared worker" : "a record")
+                + " (rename the service, or remove the other service)");
+      }
+    }
+    if (!refused.isEmpty()) {
+      throw new ConflictException(
+          ConflictException.Kind.EXISTS,
+          "stack " + stack.name() + " is not declared: " + String.join("; ", refused));
     }
   }
 

@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -131,18 +132,28 @@ public record StacksApi(Host host) implements Stacks {
 
   @Override
   public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
+    return deployAsync(stack, deployment -> deployment.run(leftovers), logOf(stack));
+  }
+
+  @Override
+  public Deployment declare(String name, ServiceSpec... specs) {
+    Stack stack = StackOwnership.declared(name, List.of(specs));
+    return host.join(deployAsync(stack, StackDeployment::declare, logOf(stack)));
+  }
+
+  private Consumer<String> logOf(Stack stack) {
     String name = host.isTenant() ? host.scope() + "/" + stack.name() : stack.name();
-    return deployAsync(
-        stack, leftovers, warning -> LOG.warn("stack={}: {}", name, Printable.line(warning)));
+    return warning -> LOG.warn("stack={}: {}", name, Printable.line(warning));
   }
 
   /** Deploys a stack without logging its warnings, for a command that prints them itself. */
   public Deployment deployWithoutLog(Stack stack) {
-    return host.join(deployAsync(stack, Leftovers.KEEP, warning -> {}));
+    return host.join(
+        deployAsync(stack, deployment -> deployment.run(Leftovers.KEEP), warning -> {}));
   }
 
   private CompletionStage<Deployment> deployAsync(
-      Stack stack, Leftovers leftovers, Consumer<String> log) {
+      Stack stack, Function<StackDeployment, Deployment> write, Consumer<String> log) {
     return host.call(
         stack,
         context ->
@@ -152,7 +163,7 @@ public record StacksApi(Host host) implements Stacks {
                     pins ->
                         host.submit(
                             context,
-                            tx -> deployment(tx, stack, stack.services(), pins).run(leftovers)))
+                            tx -> write.apply(deployment(tx, stack, stack.services(), pins))))
                 .thenApply(done -> withWarnings(done, stack, log)));
   }
 

@@ -27,6 +27,7 @@ import io.swarm4j.model.internal.ScheduleDelay;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.orchestrator.internal.FailedStarts;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.ConcurrentVolumeWriters;
@@ -34,6 +35,7 @@ import io.swarm4j.volume.internal.VolumeNotices;
 import io.swarm4j.volume.internal.WriterWarnings;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -176,7 +178,7 @@ public record Convergences(
           return underWay("its roll-out is in progress" + awaited, update.startedAt());
         }
         case PAUSED, ROLLBACK_PAUSED -> {
-          return stopped(service, update.message(), update.startedAt());
+          return stopped(service, paused(service, update), update.startedAt());
         }
         case ROLLBACK_COMPLETED -> {
           RolloutRecord rollback = service.rollouts().get(0);
@@ -214,6 +216,15 @@ public record Convergences(
    */
   private Instant steadyAt(Service service, Hold hold) {
     return service.canarySlots().isEmpty() ? Instant.MIN : hold.since().plus(steady);
+  }
+
+  private static String paused(Service service, UpdateStatus update) {
+    return update.message()
+        + " at "
+        + FailedStarts.pausedAt(service, update).truncatedTo(ChronoUnit.SECONDS)
+        + "; resume it with services().update(\""
+        + service.name()
+        + "\", spec -> spec) or docker service update";
   }
 
   private static Verdict underWay(String what, Instant since) {

@@ -3,7 +3,6 @@ package io.swarm4j.internal.explain;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeState;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
@@ -11,6 +10,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ImageNodes;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.View;
@@ -61,7 +61,7 @@ public record TaskTally(
         continue; // Skips canary tasks, because they run in addition to the desired tasks.
       }
       if (!task.isDesiredAlive()) {
-        ended |= endedByItself(task);
+        ended |= TaskEnds.endedByItself(task);
       } else if (runs(view, service, task)) {
         running++;
         steadyAt = latest(steadyAt, steadyAt(view, task, steady));
@@ -106,7 +106,7 @@ public record TaskTally(
       if (newest.isDesiredAlive()) {
         proven = latest(proven, stableAt(view, service, tasks, steady));
       } else if (newest.desiredState() == TaskState.SHUTDOWN
-          && endedByItself(newest)
+          && TaskEnds.endedByItself(newest)
           && isWanted(view, eligibility, service, slot)) {
         if (isDone(service, newest) && !OutdatedTasks.isOutdated(view, service, newest)) {
           done++;
@@ -169,7 +169,7 @@ public record TaskTally(
     Task task = index < 0 ? null : slot.get(index);
     return task != null
         && task.state() != TaskState.REJECTED
-        && endedByItself(task)
+        && TaskEnds.endedByItself(task)
         && !OutdatedTasks.isOutdated(view, service, task);
   }
 
@@ -207,17 +207,6 @@ public record TaskTally(
   static boolean serves(View view, Task task) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     return task.status().isServing() && node != null && node.status().state() == NodeState.READY;
-  }
-
-  /**
-   * Returns whether a task completed, failed or was rejected, as opposed to being stopped or lost
-   * with its node.
-   */
-  static boolean endedByItself(Task task) {
-    return (task.state() == TaskState.COMPLETE
-            || task.state() == TaskState.FAILED
-            || task.state() == TaskState.REJECTED)
-        && !(task.status().reason() instanceof Reason.NodeLost);
   }
 
   private static boolean isDone(Service service, Task ended) {
