@@ -62,9 +62,7 @@ final class RaftFailures {
 
   static SwarmException inUse(RaftOptions options, Throwable cause) {
     return new UnavailableException(
-        options.directory()
-            + " is in use by another swarm; close that swarm, or use another directory",
-        cause);
+        options.directory() + " is in use by another swarm; close that swarm first", cause);
   }
 
   /** Returns the first {@link SwarmException} in the chain of causes, or null if there is none. */

@@ -63,8 +63,7 @@ public final class DirectoryLock implements Closeable {
         if (!own) {
           throw new OwnLockException(
               directory
-                  + " is in use in this process already; close the swarm or node that uses it, or"
-                  + " use another directory");
+                  + " is in use in this process already; close the swarm or node that uses it");
         }
         return new DirectoryLock(marker, markerChannel, lockAgainstOthers(directory, marker));
       } catch (IOException | RuntimeException refused) {
@@ -86,7 +85,7 @@ public final class DirectoryLock implements Closeable {
     try {
       if (tryLock(channel) == null) {
         throw new StorageException(
-            directory + " is in use by another process; stop it, or use another directory");
+            directory + " is in use by another process; stop that process first");
       }
       deleteOldMarkers(directory, marker);
       return channel;
