@@ -4,6 +4,7 @@ import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.OwnEnd;
 import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.internal.VolumeUser;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.ContainerSpec;
@@ -56,6 +57,7 @@ final class TaskRun {
   private final TaskId id;
   private final TaskFiles files;
   private final Readiness readiness;
+  private final StartGate gate;
   private final CompletableFuture<Void> lingered = new CompletableFuture<>();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private @Nullable Assignment assignment;
@@ -75,6 +77,7 @@ final class TaskRun {
     this.id = id;
     this.files = new TaskFiles(agent, loop, this);
     this.readiness = new Readiness(loop, this);
+    this.gate = new StartGate(loop, this);
     this.status = TaskStatus.of(TaskState.ASSIGNED, loop.now(), "");
   }
 
@@ -191,6 +194,7 @@ final class TaskRun {
       if (container == null && !isOver()) {
         accept(latest);
       } else {
+        shareVolumes();
         advance();
         files.refresh();
         foundImageVolumes(status.container());
@@ -383,10 +387,26 @@ final class TaskRun {
       stop(StopCause.desired(grace(), assignment().task().status()));
     } else if (desired.isAfter(TaskState.READY) && status.state() == TaskState.READY) {
       if (volumes == null) {
-        startIfAdmitted();
+        passGate();
       } else {
-        volumes.beforeStart(this::startIfAdmitted);
+        volumes.beforeStart(this::passGate);
       }
+    }
+  }
+
+  private void shareVolumes() {
+    if (container instanceof VolumeUser user) {
+      VolumeSharing sharing = VolumeSharing.of(assignment().service());
+      user.share(volumes == null ? sharing : sharing.withRequired(volumes.isRequired()));
+    }
+  }
+
+  private void passGate() {
+    if (container instanceof VolumeUser user) {
+      shareVolumes();
+      gate.pass(user, this::startIfAdmitted);
+    } else {
+      startIfAdmitted();
     }
   }
 
@@ -629,7 +649,7 @@ final class TaskRun {
    * Passes the result of a stage to {@code next} on the loop, or fails the task if the stage fails.
    * If the stage completes on the loop, this happens immediately.
    */
-  private <T> void then(CompletionStage<T> stage, Consumer<? super T> next) {
+  <T> void then(CompletionStage<T> stage, Consumer<? super T> next) {
     stage.whenComplete(
         (value, failure) -> {
           Runnable step =

@@ -64,6 +64,10 @@ final class VolumeGate {
     check();
   }
 
+  boolean isRequired() {
+    return needs.required();
+  }
+
   /** Runs {@code prepare} once the container may create its volumes. */
   void beforePreparation(Container container, Runnable prepare) {
     containerChecks =

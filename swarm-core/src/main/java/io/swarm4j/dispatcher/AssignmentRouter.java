@@ -1,10 +1,12 @@
 package io.swarm4j.dispatcher;
 
+import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
@@ -107,6 +109,13 @@ final class AssignmentRouter {
         releaseAfter(record, commit.after());
       } else if (change.before() == null && change.after() instanceof VersionedPayload news) {
         refresh(commit.after(), change.latest().scope(), news.which(), touched);
+      } else if (change.before() instanceof Service before
+          && change.after() instanceof Service after
+          && VolumeSharing.isDeclared(before.spec()) != VolumeSharing.isDeclared(after.spec())) {
+        commit.after().tasksOf(after.id()).stream()
+            .filter(task -> task.isDesiredAlive() && task.holdsNode())
+            .filter(task -> !task.state().isBefore(TaskState.ASSIGNED))
+            .forEach(task -> resend(task.id()));
       } else if (change.before() instanceof Cluster before
           && change.after() instanceof Cluster after
           && FormerLeases.of(before).recovered()

@@ -2,6 +2,7 @@ package io.swarm4j.dispatcher;
 
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskContext.TaskFile.Kind;
+import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ContainerSpec;
@@ -45,6 +46,9 @@ final class AssignmentSource {
   static Assignment of(View view, Task task, @Nullable Payload volumes) {
     ServiceSpec spec =
         SingleWriters.withUsedMounts(view, task, withParameters(view, task, view.specOf(task)));
+    Service service = view.service(task.serviceId());
+    spec =
+        VolumeSharing.assigned(spec, service == null ? spec : service.spec(), view.cluster().id());
     if (!task.isDesiredAlive()) {
       spec = withStopGrace(spec, view.stopGraceOf(task));
     }

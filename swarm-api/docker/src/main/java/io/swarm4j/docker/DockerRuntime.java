@@ -180,7 +180,7 @@ public final class DockerRuntime implements Runtime {
             networks,
             startFailures,
             Map.copyOf(builder.callbacks));
-    this.managed = new ManagedContainers(server);
+    this.managed = new ManagedContainers(server, swarm);
     this.collector =
         builder.imageLimits == null
             ? null
@@ -369,6 +369,7 @@ public final class DockerRuntime implements Runtime {
   @Override
   public void locate(Path dataDirectory) {
     server.owned().claim().locate(dataDirectory);
+    managed.warnings().locate(dataDirectory);
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.NameSuggestions;
+import io.swarm4j.model.internal.Printable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +38,7 @@ public final class LabelWarnings {
     add(SERVICE, "lb.", "algorithm drain proxy-protocol proxy-protocol-in same-node-first");
     add(SERVICE, "lb.", "stickiness max-connections max-per-backend idle-timeout slow-start");
     add(SERVICE, "", "dns.members scopes.router on-disconnect storage.single-writer");
+    add(SERVICE, "", "storage.multi-writer");
     add(SERVICE, "", "worker worker.version worker.declaration worker.seen worker.paused");
     add(NODE, "", "pool reserved.cpus reserved.memory cpu.overcommit drain.timeout");
     add(NODE, "", "drained-until-restart replaced fenced");
@@ -69,6 +72,16 @@ public final class LabelWarnings {
   /** Returns a warning for each ineffective service label and container label in a spec. */
   public static List<String> of(ServiceSpec spec) {
     List<String> warnings = new ArrayList<>(of(SERVICE, spec.name(), spec.labels()));
+    String shared = spec.labels().getOrDefault(VolumeSharing.LABEL, "true");
+    if (!shared.matches("(?i)true|false")) {
+      warnings.add(
+          spec.name()
+              + ": the label "
+              + VolumeSharing.LABEL
+              + " has no effect with the value '"
+              + Printable.line(shared)
+              + "'; set it to true");
+    }
     warnings.addAll(of("container", spec.name(), spec.task().container().labels()));
     return warnings;
   }

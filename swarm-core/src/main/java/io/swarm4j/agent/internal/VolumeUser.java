@@ -1,10 +1,13 @@
 package io.swarm4j.agent.internal;
 
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Reason;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A container whose named volumes hold data. Other containers may ignore their mounts. */
 public interface VolumeUser {
@@ -29,4 +32,23 @@ public interface VolumeUser {
   default boolean createVolumesAfter(Supplier<CompletionStage<Void>> check) {
     return false;
   }
+
+  /** Passes on how the task shares its volumes, before its start and after each change. */
+  default void share(VolumeSharing sharing) {}
+
+  /**
+   * Checks whether something outside the leader's knowledge keeps the prepared task from starting,
+   * such as another writer of its volume. The stage does not fail.
+   */
+  default CompletionStage<Optional<Obstacle>> obstacleToStart() {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /**
+   * Why a task waits on its node.
+   *
+   * @param reason the reason for the task's status, or null if no kind of reason fits
+   * @param message the cause and the remedy
+   */
+  record Obstacle(@Nullable Reason reason, String message) {}
 }

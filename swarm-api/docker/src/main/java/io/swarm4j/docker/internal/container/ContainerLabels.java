@@ -2,6 +2,7 @@ package io.swarm4j.docker.internal.container;
 
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PayloadVersion;
@@ -26,6 +27,11 @@ public final class ContainerLabels {
   private static final String SCOPE = "io.swarm4j.scope";
   public static final String SCOPE_ID = "io.swarm4j.scope.id";
   public static final String TASK = "io.swarm4j.task";
+  public static final String TEST_SESSION = "io.swarm4j.session";
+  public static final String TRANSIENT_SESSION = "io.swarm4j.transient";
+
+  /** The label with the id of the swarm, which a container gets if it mounts a volume. */
+  public static final String SWARM = "io.swarm4j.swarm";
 
   /**
    * The label that lists the versions of the container's secrets and configs, such as {@code
@@ -47,6 +53,10 @@ public final class ContainerLabels {
     labels.put(OWNER, owner);
     labels.put(TASK, context.task().id().toString());
     labels.putAll(ofScope(context));
+    String swarm = VolumeSharing.of(context.service()).swarm();
+    if (!swarm.isEmpty()) {
+      labels.put(SWARM, swarm);
+    }
     if (!context.files().isEmpty()) {
       labels.put(PAYLOADS, text(TaskFile.versions(context.files())));
     }
@@ -103,6 +113,11 @@ public final class ContainerLabels {
 
   public static Optional<ServiceId> service(Map<String, String> labels) {
     return id(labels.get(DOCKER_PREFIX + "service.id"), ServiceId::parse);
+  }
+
+  /** Returns the name of the service of a task's container, or an empty string. */
+  public static String serviceName(Map<String, String> labels) {
+    return labels.getOrDefault(DOCKER_PREFIX + "service.name", "");
   }
 
   /** Returns the name with which a task's container was created, or an empty string. */

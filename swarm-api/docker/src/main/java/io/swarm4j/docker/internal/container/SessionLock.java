@@ -12,6 +12,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +74,13 @@ public final class SessionLock {
     Closeables.quietly(file);
     delete(session); // A file without a lock would declare the owner dead.
     return new SessionLock(session, null);
+  }
+
+  /** Checks whether the labels of an object name a session whose owner is alive. */
+  public static boolean isAnyAlive(Map<String, String> labels) {
+    return Stream.of(ContainerLabels.TEST_SESSION, ContainerLabels.TRANSIENT_SESSION)
+        .map(label -> labels.getOrDefault(label, ""))
+        .anyMatch(session -> !session.isEmpty() && ownerOf(session) == Owner.ALIVE);
   }
 
   public static Owner ownerOf(String session) {

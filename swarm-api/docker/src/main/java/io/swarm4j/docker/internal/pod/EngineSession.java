@@ -8,6 +8,7 @@ import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
+import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.NamedNetworks;
 import io.swarm4j.docker.internal.container.SessionLock;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * <p>This class is thread-safe, and its methods block.
  */
 final class EngineSession implements AutoCloseable {
-  static final String LABEL = "io.swarm4j.session";
+  static final String LABEL = ContainerLabels.TEST_SESSION;
 
   /** The folder of the anchor whose files can be mounted into other containers. */
   static final String FILES = "/files";

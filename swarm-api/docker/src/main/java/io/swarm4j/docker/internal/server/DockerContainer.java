@@ -17,7 +17,9 @@ import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.LeaseGuard;
 import io.swarm4j.agent.internal.TaskLease;
+import io.swarm4j.agent.internal.VolumeSharing;
 import io.swarm4j.agent.internal.VolumeUser;
+import io.swarm4j.agent.internal.VolumeUser.Obstacle;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineWatch;
 import io.swarm4j.docker.internal.container.ContainerLabels;
@@ -50,6 +52,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -104,6 +107,11 @@ final class DockerContainer extends EngineTask
   private volatile Supplier<CompletionStage<Void>> volumeCheck =
       () -> CompletableFuture.completedFuture(null);
   private volatile @Nullable TaskContext resumed;
+  private volatile @Nullable VolumeSharing sharing;
+
+  /** The inspection at the adoption, or null for a container that this process has created. */
+  private final @Nullable InspectContainerResponse adopted;
+
   private volatile boolean hasDied;
   private volatile boolean killed;
   private volatile boolean mayBeRestarting;
@@ -159,6 +167,7 @@ final class DockerContainer extends EngineTask
     this.server = server;
     this.registry = registry;
     this.context = context;
+    this.adopted = null;
     this.lifecycle = new ContainerLifecycle(Progress.PULLING);
     this.fence =
         new ContainerFence(
@@ -179,6 +188,7 @@ final class DockerContainer extends EngineTask
     this.server = server;
     this.registry = registry;
     this.context = null;
+    this.adopted = found;
     this.lifecycle = new ContainerLifecycle(Progress.STARTED);
     this.fence = ContainerFence.ofAdopted(tools, new LeaseGuard(name, tools.work()), found);
     this.guard = new ContainerGuard(task, server, lifecycle, fence::isGuarded);
@@ -222,10 +232,10 @@ final class DockerContainer extends EngineTask
   @Override
   public void runUnder(TaskLease lease) {
     LeaseGuard leaseGuard = fence.guard();
-    boolean adopted = context == null && !leaseGuard.hasLease();
+    boolean isFirstLease = context == null && !leaseGuard.hasLease();
     leaseGuard.runUnder(lease);
     leaseGuard.killed().thenRun(this::killedByGuard);
-    if (adopted) {
+    if (isFirstLease) {
       start()
           .thenAcceptAsync(
               status -> {
@@ -323,13 +333,12 @@ final class DockerContainer extends EngineTask
 
   /** Blocks while a container that should no longer run writes to a volume of the task. */
   private void awaitFormerWriters(TaskContext task) throws InterruptedException {
-    EngineAudit audit = new EngineAudit(registry);
     for (boolean first = true; !lifecycle.isAbandoned(); first = false) {
       Optional<TaskId> writer =
           server
               .retrying()
               .getRetryingServerErrors(
-                  () -> audit.formerWriter(task), () -> !lifecycle.isAbandoned());
+                  () -> registry.gate().formerWriter(task), () -> !lifecycle.isAbandoned());
       if (writer.isEmpty()) {
         return;
       } else if (first) {
@@ -404,6 +413,10 @@ final class DockerContainer extends EngineTask
     }
     server.startFailures().reset();
     guard.started(found);
+    registry.warnings().check(requireContext(), DeclaredVolumes.of(found.getConfig()));
+    if (VolumeWriter.writesAny(requireContext())) {
+      registry.gate().review(); // Two writers that start together pass the gate unseen.
+    }
     Integer pid = found.getState().getPid();
     if (pid != null && pid > 0) {
       try {
@@ -613,6 +626,9 @@ final class DockerContainer extends EngineTask
   @Override
   public void resume(TaskContext task) {
     resumed = task;
+    registry.gate().review();
+    Set<String> declared = DeclaredVolumes.of(Objects.requireNonNull(adopted).getConfig());
+    tools.work().execute(() -> registry.warnings().check(task, declared));
   }
 
   @Override
@@ -920,6 +936,39 @@ final class DockerContainer extends EngineTask
   public boolean createVolumesAfter(Supplier<CompletionStage<Void>> check) {
     volumeCheck = check;
     return true;
+  }
+
+  @Override
+  public void share(VolumeSharing latest) {
+    sharing = latest;
+  }
+
+  private VolumeSharing sharingOf(TaskContext task) {
+    return Objects.requireNonNullElseGet(sharing, () -> VolumeSharing.of(task.service()));
+  }
+
+  /** Describes the task for the {@link WriterGate}, if it is known to write to a named volume. */
+  Optional<VolumeWriter> asWriter() {
+    TaskContext task = context == null ? resumed : context;
+    InspectImageResponse prepared = image;
+    if (task == null || !VolumeWriter.writesAny(task)) {
+      return Optional.empty();
+    } else if (adopted != null) {
+      return Optional.of(
+          VolumeWriter.of(task, sharingOf(task), adopted.getImageId(), adopted.getConfig()));
+    }
+    return Optional.ofNullable(prepared)
+        .map(
+            found ->
+                VolumeWriter.of(
+                    task, sharingOf(task), String.valueOf(found.getId()), found.getConfig()));
+  }
+
+  @Override
+  public CompletionStage<Optional<Obstacle>> obstacleToStart() {
+    return asWriter()
+        .map(writer -> tools.work().call(() -> registry.gate().obstacle(writer)))
+        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
   }
 
   /** Blocks until the container may be created, because the engine then creates missing volumes. */

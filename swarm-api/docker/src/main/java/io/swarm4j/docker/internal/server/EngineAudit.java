@@ -1,22 +1,15 @@
 package io.swarm4j.docker.internal.server;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
-import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.model.Container;
-import com.github.dockerjava.api.model.ContainerConfig;
 import io.swarm4j.agent.Runtime.Finding;
-import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.internal.container.ContainerLabels;
-import io.swarm4j.docker.internal.container.ContainerMounts;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
-import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.View;
 import java.io.IOException;
@@ -26,13 +19,10 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Compares the running containers of an engine with those that the node manages. A <em>stray</em>
@@ -50,55 +40,25 @@ public final class EngineAudit {
     this.server = managed.server();
   }
 
-  private List<Container> running() {
-    return server.common().engine().calls().listContainersCmd().exec();
-  }
-
-  /**
-   * Returns a former task of this node whose container still writes to a volume of the given task.
-   */
-  Optional<TaskId> formerWriter(TaskContext task) {
-    List<String> volumes =
-        ContainerMounts.of(task).stream()
-            .filter(mount -> mount.type() == Mount.MountType.VOLUME)
-            .flatMap(mount -> Stream.ofNullable(mount.source()))
-            .toList();
-    if (volumes.isEmpty()) {
-      return Optional.empty();
-    }
-    List<Container> running = running();
-    Map<String, DockerContainer> known = managed.byId();
-    for (Container found : running) {
-      DockerContainer own = known.get(found.getId());
-      if (writtenVolumes(found).anyMatch(volumes::contains)
-          && (own != null
-              ? own.isOver()
-              : isOfThisHost(found, task.task().serviceId()::equals) && runsTask(found))) {
-        return ContainerLabels.task(labels(found));
-      }
-    }
-    return Optional.empty();
-  }
-
   /** Returns the stray containers, the volumes with a foreign writer, and the damaged tasks. */
   public List<Finding> findings(View view) {
     // Both snapshots count, because containers come and go while the engine lists them.
     Map<String, DockerContainer> known = managed.byId();
-    List<Container> running = running();
+    List<ListedContainer> running = ListedContainer.running(server.common());
     known.putAll(managed.byId());
     List<Finding> findings = new ArrayList<>();
     Map<String, Set<String>> writers = new TreeMap<>();
     Set<String> ofTasks = new HashSet<>();
     Set<String> unmanaged = new HashSet<>();
-    for (Container found : running) {
-      String name = ContainerNames.shown(found.getNames()[0]);
-      DockerContainer own = known.get(found.getId());
+    for (ListedContainer found : running) {
+      String name = found.name();
+      DockerContainer own = known.get(found.id());
       if (own != null) {
         ofTasks.add(name);
         damage(own, view).ifPresent(findings::add);
-      } else if (!runsTask(found)) {
+      } else if (!found.runsTask(server.common())) {
         unmanaged.add(name);
-      } else if (isOfThisHost(found, service -> view.service(service) != null)
+      } else if (server.isOfThisHost(found, service -> view.service(service) != null)
           || isOfLostNode(found, view)) {
         ofTasks.add(name);
         unmanaged.add(name);
@@ -108,8 +68,18 @@ public final class EngineAudit {
                 "it runs a task of this swarm, but no node manages it",
                 "stop it with docker stop at the engine's own socket"));
       }
-      writtenVolumes(found)
+      found
+          .writtenVolumes()
           .forEach(volume -> writers.computeIfAbsent(volume, first -> new TreeSet<>()).add(name));
+    }
+    WriterGate gate = managed.gate();
+    for (VolumeWriter writer : gate.runningWriters().toList()) {
+      gate.conflicts(writer, running).stream()
+          .filter(conflict -> conflict.kind() == WriterGate.Kind.COPY)
+          .forEach(conflict -> unmanaged.add(conflict.other().name()));
+      if (writer.sharing().declared()) {
+        VolumeWriter.namedVolumes(writer.task()).map(Mount::source).forEach(writers::remove);
+      }
     }
     // Managed tasks share a volume only if their specs say so, which is no problem.
     writers.forEach(
@@ -130,59 +100,19 @@ public final class EngineAudit {
     return findings;
   }
 
-  private static Map<String, String> labels(Container found) {
-    return Objects.requireNonNullElse(found.getLabels(), Map.of());
-  }
-
-  private static Stream<String> writtenVolumes(Container found) {
-    return Stream.ofNullable(found.getMounts())
-        .flatMap(List::stream)
-        .filter(mount -> Boolean.TRUE.equals(mount.getRw()))
-        .flatMap(mount -> Stream.ofNullable(mount.getName()))
-        .filter(name -> !name.isEmpty());
-  }
-
-  /**
-   * Checks whether a container has the label of a task, and has not inherited it through {@code
-   * docker commit}.
-   */
-  private boolean runsTask(Container found) {
-    Optional<TaskId> task = ContainerLabels.task(labels(found));
-    return task.isPresent()
-        && !task.equals(
-            server
-                .common()
-                .images()
-                .find(found.getImageId())
-                .map(InspectImageResponse::getConfig)
-                .map(ContainerConfig::getLabels)
-                .flatMap(ContainerLabels::task));
-  }
-
-  /**
-   * Checks whether only this node could manage a container. With the kernel's data plane, no other
-   * node of the swarm uses the same engine.
-   */
-  private boolean isOfThisHost(Container found, Predicate<ServiceId> isOfSwarm) {
-    return server.owned().isOwn(labels(found))
-        || (server.kernel() != null
-            && (StandaloneEndpoints.isOnOverlay(found)
-                || ContainerLabels.service(labels(found)).filter(isOfSwarm).isPresent()));
-  }
-
   /**
    * Checks whether the node of a container is down or has left this swarm. Only a manager knows
    * that.
    */
-  private boolean isOfLostNode(Container found, View view) {
+  private boolean isOfLostNode(ListedContainer found, View view) {
     Node self = Optional.ofNullable(server.owned().node()).map(view::node).orElse(null);
     if (self == null || self.role() != Node.NodeRole.MANAGER) {
       return false;
     }
-    return ContainerLabels.node(labels(found))
+    return ContainerLabels.node(found.labels())
         .map(view::node)
         .map(node -> node.status().state() == Node.NodeState.DOWN)
-        .orElseGet(() -> ContainerLabels.service(labels(found)).map(view::service).isPresent());
+        .orElseGet(() -> ContainerLabels.service(found.labels()).map(view::service).isPresent());
   }
 
   private Optional<Finding> damage(DockerContainer container, View view) {

@@ -9,6 +9,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,8 @@ public final class ManagedContainers {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
 
   private final ServerTools server;
+  private final WriterGate gate;
+  private final DataWarnings warnings;
   private final Map<String, DockerContainer> byId = new ConcurrentHashMap<>();
   private final Map<TaskId, StandaloneContainer> guests = new ConcurrentHashMap<>();
   private final OpenContainers<DockerContainer> containers =
@@ -35,8 +38,27 @@ public final class ManagedContainers {
   private volatile boolean detached;
   private volatile boolean closed;
 
-  public ManagedContainers(ServerTools server) {
+  /**
+   * Creates an empty registry.
+   *
+   * @param swarm the swarm of {@code docker()}, or null for any other runtime
+   */
+  public ManagedContainers(ServerTools server, @Nullable SwarmOnEngine swarm) {
     this.server = server;
+    this.gate = new WriterGate(this, swarm == null ? () -> View.EMPTY : swarm.views());
+    this.warnings = new DataWarnings(server, swarm != null && swarm.isEmbedded());
+  }
+
+  WriterGate gate() {
+    return gate;
+  }
+
+  public DataWarnings warnings() {
+    return warnings;
+  }
+
+  @Nullable DockerContainer find(String id) {
+    return byId.get(id);
   }
 
   public ServerTools server() {
@@ -124,6 +146,9 @@ public final class ManagedContainers {
     if (container != null) {
       container.onEngineEvent(id, event);
     } else if (action.matches("start|die|destroy|health_status.*")) {
+      if (action.equals("start")) {
+        gate.started(Objects.requireNonNullElse(actor.getAttributes(), Map.of()));
+      }
       TaskId task = StandaloneLabels.task(actor.getAttributes());
       StandaloneContainer guest = task == null ? null : guests.get(task);
       if (guest != null) {
@@ -159,6 +184,7 @@ public final class ManagedContainers {
   public void pollAll() {
     byId.values().forEach(DockerContainer::poll);
     guests.values().forEach(StandaloneContainer::poll);
+    gate.review();
   }
 
   /** Rejects all further containers, and returns whether this was the first call. */

@@ -138,6 +138,20 @@ public final class NodeClaim {
                     + "'"));
   }
 
+  /** Checks whether the process of another node provably runs. */
+  synchronized boolean runs(NodeId node) {
+    return claimsOf(node).anyMatch(Found::runs);
+  }
+
+  /** Returns the data directory of another node whose claim stands, or an empty string. */
+  synchronized String directoryOf(NodeId node) {
+    return claimsOf(node).map(other -> other.holder().directory()).findAny().orElse("");
+  }
+
+  private Stream<Found> claimsOf(NodeId node) {
+    return others().stream().filter(other -> other.holder().node().equals(node.toString()));
+  }
+
   /** Returns the ids of the other nodes whose claims stand. */
   synchronized Set<String> otherNodes() {
     return others().stream().map(other -> other.holder().node()).collect(Collectors.toSet());

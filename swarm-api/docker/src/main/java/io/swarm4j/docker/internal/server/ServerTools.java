@@ -4,9 +4,12 @@ import io.swarm4j.agent.HealthCallback;
 import io.swarm4j.docker.ContainerNetworking;
 import io.swarm4j.docker.internal.client.BlockingRetries;
 import io.swarm4j.docker.internal.client.RetryQueue;
+import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
+import io.swarm4j.model.ServiceId;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,5 +41,16 @@ public record ServerTools(
   /** Returns the kernel data plane's networking, or null if another implementation is used. */
   public @Nullable KernelNetworking kernel() {
     return networking() instanceof KernelNetworking kernel ? kernel : null;
+  }
+
+  /**
+   * Checks whether only this node could manage a container. With the kernel's data plane, no other
+   * node of the swarm uses the same engine.
+   */
+  boolean isOfThisHost(ListedContainer found, Predicate<ServiceId> isOfSwarm) {
+    return owned.isOwn(found.labels())
+        || (kernel() != null
+            && (StandaloneEndpoints.isOnOverlay(found.listed())
+                || ContainerLabels.service(found.labels()).filter(isOfSwarm).isPresent()));
   }
 }

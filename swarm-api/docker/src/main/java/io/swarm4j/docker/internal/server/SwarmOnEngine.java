@@ -20,6 +20,11 @@ public record SwarmOnEngine(boolean lasting, Supplier<View> views, @Nullable Por
   /** The swarm of a node that runs in a process of its own. */
   public static final SwarmOnEngine OF_NODE = new SwarmOnEngine(true, () -> View.EMPTY, null);
 
+  @SuppressWarnings("ReferenceEquality") // The constant is the only swarm of its kind.
+  boolean isEmbedded() {
+    return this != OF_NODE;
+  }
+
   /** Returns the id by which the nodes that share this swarm's default networks are known. */
   String id(TaskContext task) {
     return String.valueOf(routes == null ? task.task().nodeId() : views.get().cluster().id());

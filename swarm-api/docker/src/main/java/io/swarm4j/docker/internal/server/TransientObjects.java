@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransientObjects {
   /** The label with the id of the lock. It is empty for the objects of a lasting swarm. */
-  private static final String LABEL = "io.swarm4j.transient";
+  private static final String LABEL = ContainerLabels.TRANSIENT_SESSION;
 
   private static final Logger LOG = LoggerFactory.getLogger(TransientObjects.class);
   private static final int STOP_SECONDS = 10;
