@@ -22,10 +22,8 @@ public class Shop {
 
     swarm.networks().apply(NetworkSpec.overlay("back"));
     swarm.secrets().apply(SecretSpec.of("password", "tutorial"));
-    swarm.services().apply(database());
-    swarm.services().apply(web(args.length > 0 ? args[0] : "nette"));
-    swarm.services().awaitConverged("db", LIMIT);
-    swarm.services().awaitConverged("web", LIMIT);
+    swarm.stacks().declare("shop", database(), web(args.length > 0 ? args[0] : "nette"));
+    swarm.stacks().awaitConverged("shop", LIMIT);
 
     sql(swarm, "create table if not exists starts (at timestamptz)");
     sql(swarm, "insert into starts values (now())");
