@@ -71,7 +71,7 @@ class ScopeWalkTest {
     confined(Jobs.class, "enqueue queues requests");
     confined(Jobs.class, "cancelRequest discardRequest rescheduleRequest retryRequest");
     confined(Stacks.class, "await awaitConverged deploy deployText list logs remove services");
-    confined(Stacks.class, "tasks warnings");
+    confined(Stacks.class, "declare tasks warnings");
     confined(Networks.class, "addPool apply create get holders list remove usage");
     confined(Secrets.class, "addVersion apply create get list remove rotate updateLabels users");
     confined(Configs.class, "addVersion apply create get list remove rotate updateLabels users");

@@ -43,6 +43,7 @@ final class WalkArguments {
       Set.of(
           String.class,
           ServiceSpec.class,
+          ServiceSpec[].class,
           NetworkSpec.class,
           SecretSpec.class,
           ConfigSpec.class,
@@ -102,6 +103,8 @@ final class WalkArguments {
       return first ? scope.meta().createdAt() : sim.time.now();
     } else if (type == ServiceSpec.class) {
       return spec(name);
+    } else if (type == ServiceSpec[].class) {
+      return new ServiceSpec[] {spec(name)};
     } else if (type == ServicePlan.class) {
       return tenant.services().plan(ServiceSpec.of("web", "web:2"));
     } else if (type == Stack.class) {
