@@ -121,6 +121,7 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
               known,
               node.name(),
               known.views().get().cluster().id().toString());
+      runtime.managed().server().common().hostNames().follow(known.views());
       if (first != null) {
         try {
           runtime.removeLeftoversOfDeadSwarms();

@@ -1,5 +1,7 @@
 package io.swarm4j.network.dns;
 
+import io.swarm4j.model.internal.SpareHostName;
+import java.util.stream.Stream;
 import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Node;
@@ -37,8 +39,7 @@ final class TaskHostNames {
   private TaskHostNames() {}
 
   /**
-   * Returns the host name of a task and, if it differs, the form that the task's container gets,
-   * which may be shortened or have hyphens instead of dots. Returns an empty list if the name
+   * Returns the host name of a task and the other forms that the task's container can get. They may be shortened, have hyphens instead of dots, or be the {@link SpareHostName}. Returns an empty list if the name
    * cannot be computed.
    */
   static List<String> of(State state, Service service, Task task) {
@@ -56,7 +57,8 @@ final class TaskHostNames {
     }
     String name = NameIndex.lower(told);
     String ofContainer = ContainerHostName.of(name, template != null);
-    return name.equals(ofContainer) ? List.of(name) : List.of(name, ofContainer);
+    String spare = template == null ? NameIndex.lower(SpareHostName.of(service.name(), task.id())) : name;
+    return Stream.of(name, ofContainer, spare).distinct().toList();
   }
 
   /**

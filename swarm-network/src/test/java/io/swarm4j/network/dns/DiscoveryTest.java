@@ -1,5 +1,7 @@
 package io.swarm4j.network.dns;
 
+import io.swarm4j.model.internal.SpareHostName;
+import io.swarm4j.model.TaskId;
 import static io.swarm4j.network.allocator.AllocatorFixture.addresses;
 import static io.swarm4j.network.allocator.AllocatorFixture.spec;
 import static io.swarm4j.network.allocator.AllocatorFixture.virtualIps;
@@ -120,6 +122,14 @@ class DiscoveryTest {
 
     assertThat(discovery.find("rabbit", List.of(backend.id())).known()).isTrue();
     assertThat(dig("rabbit", backend)).hasSize(addresses);
+  }
+
+  @Test
+  void aTaskIsFoundByItsSpareHostName() {
+    Service database = running(spec("db", "backend"), 1);
+    TaskId task = swarm.tasks(database).get(0).id();
+
+    assertThat(dig(SpareHostName.of("db", task), backend)).isEqualTo(addressOf(database, 1));
   }
 
   @Test

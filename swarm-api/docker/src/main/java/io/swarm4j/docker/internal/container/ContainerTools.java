@@ -35,6 +35,7 @@ public final class ContainerTools implements AutoCloseable {
   private final Loop loop;
   private final BlockingWork work;
   private final EngineSilence silence;
+  private final HostNames hostNames;
   private final OpenOperations<Interaction> commands = new OpenOperations<>();
   private volatile boolean closed;
 
@@ -63,6 +64,7 @@ public final class ContainerTools implements AutoCloseable {
             engine, time, policy, credentials, pulled, () -> description.latest().hostname());
     this.loop = time.newLoop("swarm-docker-runtime");
     this.work = new BlockingWork(time, "swarm-docker-work", loop);
+    this.hostNames = new HostNames(loop);
     this.silence = new EngineSilence(engine, loop, work);
   }
 
@@ -76,6 +78,10 @@ public final class ContainerTools implements AutoCloseable {
 
   public EngineImages images() {
     return images;
+  }
+
+  public HostNames hostNames() {
+    return hostNames;
   }
 
   public EngineContainers onEngine() {

@@ -198,6 +198,7 @@ public final class KernelPlaneSession {
   public void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {
     problems = () -> problems(id, states.get());
     views = states;
+    tools.hostNames().follow(states);
     hostSubnets.follow(states);
     lan.follow(states);
     View start = states.get();

@@ -134,6 +134,7 @@ public final class PodRuntimes implements ContainerRuntimes {
   public void begin(Supplier<View> views, @Nullable PortMap ports, @Nullable PacketFaults faults) {
     Connected engine = awaitConnection();
     EngineSession session = engine.session();
+    engine.tools().hostNames().follow(views);
     Pods pods = new Pods(engine.tools(), session, views, faults);
     losses.watch(session.anchor(), () -> pods.tasksIn(null));
     ProgramFronts fronts = resources.own(new ProgramFronts(session, views, pods));

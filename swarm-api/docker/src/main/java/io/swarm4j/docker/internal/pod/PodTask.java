@@ -176,6 +176,7 @@ final class PodTask extends EngineTask {
       throw startFailed(failure);
     }
     openLog();
+    tools.hostNames().watch(context, PodPlan.of(own.creator()).hostname(), exit());
     tools.work().execute(() -> awaitExit(own));
     if (namespace != null) {
       // A container whose helper has gone has no network, so it is replaced.

@@ -108,7 +108,8 @@ final class Pods {
       if (former != null && former.user() == null) {
         retire(former);
       }
-      Pod pod = create(context, image, disk == null ? context.task().id().toString() : disk);
+      TaskContext named = tools.hostNames().choose(context, PodPlan.of(context).hostname());
+      Pod pod = create(named, image, disk == null ? context.task().id().toString() : disk);
       pod.use(task);
       slot.pod = pod;
       return pod;

@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.server;
 
+import io.swarm4j.model.ContainerHostName;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -316,7 +317,8 @@ final class DockerContainer extends EngineTask
                   () -> {
                     awaitVolumes();
                     fence.requireStorage(task);
-                    return server.owned().create(task);
+                    String hostname = ContainerHostName.of(task.hostname(), false);
+                    return server.owned().create(tools.hostNames().choose(task, hostname));
                   },
                   () -> !lifecycle.isAbandoned() && !fence.guard().hasExpired());
       id = made;
@@ -413,6 +415,7 @@ final class DockerContainer extends EngineTask
     }
     server.startFailures().reset();
     guard.started(found);
+    tools.hostNames().watch(requireContext(), hostnameOf(found), exit());
     registry.warnings().check(requireContext(), DeclaredVolumes.of(found.getConfig()));
     if (VolumeWriter.writesAny(requireContext())) {
       registry.gate().review(); // Two writers that start together pass the gate unseen.
@@ -515,6 +518,10 @@ final class DockerContainer extends EngineTask
       }
       return Optional.of(refusal);
     }
+  }
+
+  private static String hostnameOf(InspectContainerResponse found) {
+    return Objects.requireNonNullElse(found.getConfig().getHostName(), "");
   }
 
   private static boolean isCreatedOnly(InspectContainerResponse found) {
@@ -626,6 +633,7 @@ final class DockerContainer extends EngineTask
   @Override
   public void resume(TaskContext task) {
     resumed = task;
+    tools.hostNames().watch(task, hostnameOf(Objects.requireNonNull(adopted)), exit());
     registry.gate().review();
     Set<String> declared = DeclaredVolumes.of(Objects.requireNonNull(adopted).getConfig());
     tools.work().execute(() -> registry.warnings().check(task, declared));
