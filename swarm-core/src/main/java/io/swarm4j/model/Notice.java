@@ -49,7 +49,15 @@ public record Notice(Kind kind, String subject, String text, String remedy) {
      */
     FIREWALL_ONLY_FOR_IPV4,
     /** A manager could not compare its state with that of another manager. */
-    STATE_NOT_COMPARED
+    STATE_NOT_COMPARED,
+
+    /**
+     * A node has containers of tenants, and no rule of its firewall was found that keeps them from
+     * the operator's private network.
+     *
+     * @since 0.12.0
+     */
+    PRIVATE_NETWORK_OPEN
   }
 
   /** Returns the notice as one line for users. */

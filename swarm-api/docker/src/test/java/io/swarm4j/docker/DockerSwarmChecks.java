@@ -222,9 +222,12 @@ record DockerSwarmChecks(String engine, String image, Path directory) {
     try (Swarm swarm = builder().workers(1).start()) {
       swarm.networks().apply(NetworkSpec.overlay("back"));
       deploy(swarm, server("db-1").withNetwork("back").withConstraint("node.hostname==w1"));
-      deploy(swarm, server("db").withReplicas(2).withNetwork("back").withConstraint("node.hostname==m1"));
+      deploy(
+          swarm,
+          server("db").withReplicas(2).withNetwork("back").withConstraint("node.hostname==m1"));
 
-      assertThat(shell(swarm, "db.2", "nslookup -type=a db-1. | grep -c '^Name'; hostname")).isEqualTo("1\ndb-2");
+      assertThat(shell(swarm, "db.2", "nslookup -type=a db-1. | grep -c '^Name'; hostname"))
+          .isEqualTo("1\ndb-2");
       assertThat(call(swarm, "db.1", "db-1")).containsExactly("db-1/db-1");
       assertThat(call(swarm, "db-1.1", shell(swarm, "db.1", "hostname"))).containsExactly("db/db");
     }

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks which containers give up a host name that is the name of a service, and which warn of it. */
+/**
+ * Checks which containers give up a host name that is the name of a service, and which warn of it.
+ */
 @Tag("integration")
 @Tag("engines")
 @Timeout(240)
@@ -60,13 +62,22 @@ class HostNameClashesTest {
     return switch (kind) {
       case "containers" -> Swarm.builder().containers();
       case "docker" -> new DockerSwarmChecks(host.uri(), image, directory).builder().workers(1);
-      default -> Swarm.builder().runtime((node, time, loop) -> DockerRuntime.builder(time, "clashes").engine(EngineAddress.of(host.uri())).build());
+      default ->
+          Swarm.builder()
+              .runtime(
+                  (node, time, loop) ->
+                      DockerRuntime.builder(time, "clashes")
+                          .engine(EngineAddress.of(host.uri()))
+                          .build());
     };
   }
 
   private static ServiceSpec sleeper(String name, String network, String... aliases) {
-    ServiceSpec spec = ServiceSpec.of(name, image).withArgs("sleep", "600").withStopGrace(Duration.ZERO);
-    return spec.withTask(spec.task().withNetworks(List.of(new NetworkAttachmentSpec(network, List.of(aliases), null))));
+    ServiceSpec spec =
+        ServiceSpec.of(name, image).withArgs("sleep", "600").withStopGrace(Duration.ZERO);
+    return spec.withTask(
+        spec.task()
+            .withNetworks(List.of(new NetworkAttachmentSpec(network, List.of(aliases), null))));
   }
 
   private static ServiceSpec named(ServiceSpec spec, String hostname) {
@@ -78,7 +89,9 @@ class HostNameClashesTest {
   }
 
   private String awaitWarning(String task) {
-    Polling.until("a warning about " + task, () -> !warnings.containing("task=" + task + " has the host name").isEmpty());
+    Polling.until(
+        "a warning about " + task,
+        () -> !warnings.containing("task=" + task + " has the host name").isEmpty());
     return warnings.containing("task=" + task + " has the host name").get(0);
   }
 
@@ -101,7 +114,9 @@ class HostNameClashesTest {
 
     assertThat(hostname(swarm, "db")).matches("db-\\w{12}");
     assertThat(hostname(swarm, "cache")).matches("cache-\\w{12}");
-    assertThat(List.of("apart", "queue", "chosen", "early")).map(service -> hostname(swarm, service)).containsExactly("apart-1", "queue-1", "db-1", "early-1");
+    assertThat(List.of("apart", "queue", "chosen", "early"))
+        .map(service -> hostname(swarm, service))
+        .containsExactly("apart-1", "queue-1", "db-1", "early-1");
     assertThat(awaitWarning("early.1")).contains("docker service update --force early");
     assertThat(awaitWarning("queue.1")).contains("rename that service", "set another hostname");
     assertThat(awaitWarning("chosen.1")).contains("rename that service", "set another hostname");

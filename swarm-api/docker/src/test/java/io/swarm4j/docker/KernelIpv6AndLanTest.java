@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests two nodes whose data path uses IPv6. The tasks run on w1, and the host of m1 plays the
@@ -157,12 +158,18 @@ class KernelIpv6AndLanTest {
   }
 
   @Test
-  void theManualsRulesCloseThePrivateNetworkToATenantInBothFamilies() throws IOException {
-    List<String> steps =
+  void theManualsRulesCloseThePrivateNetworkToATenantInBothFamilies(@TempDir Path folder)
+      throws IOException {
+    List<String> manual =
         Files.readAllLines(Path.of("../../docs/securing-tenants.md")).stream()
             .map(String::strip)
-            .filter(line -> line.startsWith("nft add "))
             .toList();
+    List<String> steps = manual.stream().filter(line -> line.startsWith("nft add ")).toList();
+    String save =
+        manual.stream()
+            .filter(line -> line.endsWith("> /etc/swarm4j/private-network.nft"))
+            .findFirst()
+            .orElseThrow();
 
     Swarm tenant = swarm.scopes().create("walled", ScopeQuota.NONE);
     tenant.networks().create(NetworkSpec.overlay("dual").withIpv6(true));
@@ -183,6 +190,9 @@ class KernelIpv6AndLanTest {
           ping ->
               Polling.until(
                   "an answer", () -> from(task, ping + " || true").contains(" 0% packet loss")));
+      assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN))
+          .extracting(Notice::subject)
+          .containsExactly("node w1");
 
       steps.subList(0, steps.size() - 1).forEach(HOSTS.host(1)::shell);
       assertThatThrownBy(() -> from(task, pings.get(0))).hasMessageContaining("100% packet loss");
@@ -194,6 +204,24 @@ class KernelIpv6AndLanTest {
       HOSTS.host(1).shell(steps.get(steps.size() - 1));
       assertThatThrownBy(() -> from(task, pings.get(1))).hasMessageContaining("100% packet loss");
       assertThat(notices(Notice.Kind.FIREWALL_ONLY_FOR_IPV4)).isEmpty();
+      assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN)).isEmpty();
+
+      // The saved file restores the rules after a reboot, and replaces only its own table.
+      Path file = folder.resolve("private-network.nft");
+      HOSTS
+          .host(1)
+          .shell(
+              save.replace("/etc/swarm4j/private-network.nft", file.toString())
+                  + "; nft delete table inet site");
+      assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN)).hasSize(1);
+      List<String> others = HOSTS.host(1).shell("nft list tables").lines().toList();
+      HOSTS.host(1).shell("nft -f " + file + " && nft -f " + file);
+      pings.forEach(
+          ping ->
+              assertThatThrownBy(() -> from(task, ping)).hasMessageContaining("100% packet loss"));
+      assertThat(HOSTS.host(1).shell("nft list tables").lines()).containsAll(others);
+      assertThat(HOSTS.host(1).shell("nft list table inet site | grep -c drop")).isEqualTo("2");
+      assertThat(notices(Notice.Kind.PRIVATE_NETWORK_OPEN)).isEmpty();
 
       HOSTS
           .host(1)
@@ -204,6 +232,20 @@ class KernelIpv6AndLanTest {
       client("kill " + server);
       HOSTS.host(1).shell("nft delete table inet site; iptables -F DOCKER-USER");
     }
+  }
+
+  @Test
+  void aTaskWhoseDefaultHostNameIsTakenReachesThatServiceAndIsFoundByItsSpareName() {
+    swarm.networks().create(NetworkSpec.overlay("named"));
+    Task copy = run(swarm, "db-1", List.of(), "named");
+    Task task = run(swarm, "db", List.of(), "named");
+    String spare = in(task, "hostname");
+    String get = "printf 'GET / HTTP/1.0\\r\\n\\r\\n' | nc -w 3 NAME 80 | tail -n 1";
+
+    assertThat(spare).matches("db-\\w{12}");
+    Polling.until(
+        "an answer of db-1", () -> in(task, get.replace("NAME", "db-1")).equals("db-1-1"));
+    Polling.until("an answer of db", () -> in(copy, get.replace("NAME", spare)).equals(spare));
   }
 
   @Test

@@ -1,7 +1,5 @@
 package io.swarm4j.network.dns;
 
-import io.swarm4j.model.internal.SpareHostName;
-import java.util.stream.Stream;
 import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Node;
@@ -10,12 +8,14 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.Template;
+import io.swarm4j.model.internal.SpareHostName;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +39,9 @@ final class TaskHostNames {
   private TaskHostNames() {}
 
   /**
-   * Returns the host name of a task and the other forms that the task's container can get. They may be shortened, have hyphens instead of dots, or be the {@link SpareHostName}. Returns an empty list if the name
-   * cannot be computed.
+   * Returns the host name of a task and the other forms that the task's container can get. They may
+   * be shortened, have hyphens instead of dots, or be the {@link SpareHostName}. Returns an empty
+   * list if the name cannot be computed.
    */
   static List<String> of(State state, Service service, Task task) {
     ServiceSpec spec = service.specAt(task.specVersion());
@@ -57,7 +58,8 @@ final class TaskHostNames {
     }
     String name = NameIndex.lower(told);
     String ofContainer = ContainerHostName.of(name, template != null);
-    String spare = template == null ? NameIndex.lower(SpareHostName.of(service.name(), task.id())) : name;
+    String spare =
+        template == null ? NameIndex.lower(SpareHostName.of(service.name(), task.id())) : name;
     return Stream.of(name, ofContainer, spare).distinct().toList();
   }
 

@@ -1,7 +1,5 @@
 package io.swarm4j.network.dns;
 
-import io.swarm4j.model.internal.SpareHostName;
-import io.swarm4j.model.TaskId;
 import static io.swarm4j.network.allocator.AllocatorFixture.addresses;
 import static io.swarm4j.network.allocator.AllocatorFixture.spec;
 import static io.swarm4j.network.allocator.AllocatorFixture.virtualIps;
@@ -22,8 +20,10 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.SpareHostName;
 import io.swarm4j.network.allocator.AllocatorFixture;
 import io.swarm4j.testing.Feature;
 import java.util.List;
@@ -127,7 +127,7 @@ class DiscoveryTest {
   @Test
   void aTaskIsFoundByItsSpareHostName() {
     Service database = running(spec("db", "backend"), 1);
-    TaskId task = swarm.tasks(database).get(0).id();
+    TaskId task = swarm.view().tasksOf(database.id()).iterator().next().id();
 
     assertThat(dig(SpareHostName.of("db", task), backend)).isEqualTo(addressOf(database, 1));
   }

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * {@code db-1} would get connections that are meant for the service {@code db-1}.
  *
  * <p>A new task gets a {@link SpareHostName} where that is harmless. Any other clash causes one
- * warning for each task. A runtime that does not {@linkplain #follow follow} the swarm's state knows
- * only of services with running tasks, and warns only of those on its own node.
+ * warning for each task. A runtime that does not {@linkplain #follow follow} the swarm's state
+ * knows only of services with running tasks, and warns only of those on its own node.
  *
  * <p>This class is thread-safe. The watched containers are confined to the runtime's loop.
  */
@@ -97,10 +97,16 @@ public final class HostNames {
         task.networks());
   }
 
-  /** Checks whether a task can have data that depends on its host name, as that of RabbitMQ does. */
+  /**
+   * Checks whether a task can have data that depends on its host name, as that of RabbitMQ does.
+   */
   private static boolean keepsData(ContainerSpec spec) {
     return spec.mounts().stream()
-        .anyMatch(mount -> mount.type() == Mount.MountType.BIND ? !mount.readOnly() : mount.type() != Mount.MountType.TMPFS);
+        .anyMatch(
+            mount ->
+                mount.type() == Mount.MountType.BIND
+                    ? !mount.readOnly()
+                    : mount.type() != Mount.MountType.TMPFS);
   }
 
   private boolean isTaken(TaskContext task, String hostname) {
@@ -123,8 +129,11 @@ public final class HostNames {
   private static Map<NetworkId, List<String>> serviceNames(TaskContext task) {
     Map<NetworkId, List<String>> names = new HashMap<>();
     for (Attachment attachment : task.task().attachments()) {
-      if (task.networks().stream().anyMatch(each -> each.id().equals(attachment.network()) && !each.spec().ingress())) {
-        names.put(attachment.network(), NamedNetworks.serviceNames(task.service().name(), attachment.aliases()));
+      if (task.networks().stream()
+          .anyMatch(each -> each.id().equals(attachment.network()) && !each.spec().ingress())) {
+        names.put(
+            attachment.network(),
+            NamedNetworks.serviceNames(task.service().name(), attachment.aliases()));
       }
     }
     return names;
@@ -135,7 +144,8 @@ public final class HostNames {
     return own.keySet().stream().filter(network -> !hasName(own, network, hostname)).toList();
   }
 
-  private static boolean hasName(Map<NetworkId, List<String>> names, NetworkId network, String name) {
+  private static boolean hasName(
+      Map<NetworkId, List<String>> names, NetworkId network, String name) {
     return names.getOrDefault(network, List.of()).stream().anyMatch(name::equalsIgnoreCase);
   }
 
@@ -160,7 +170,11 @@ public final class HostNames {
 
   private static void compare(Watched container, Watched other) {
     if (other.serviceNames.keySet().stream()
-        .anyMatch(network -> hasName(other.serviceNames, network, container.hostname) && networksAtRisk(container.serviceNames, container.hostname).contains(network))) {
+        .anyMatch(
+            network ->
+                hasName(other.serviceNames, network, container.hostname)
+                    && networksAtRisk(container.serviceNames, container.hostname)
+                        .contains(network))) {
       report(container);
     }
   }
@@ -169,7 +183,9 @@ public final class HostNames {
     loop.schedule(CHECK_INTERVAL, () -> checkAll(known));
     for (Watched each : watched.values()) {
       List<NetworkId> networks = networksAtRisk(each.serviceNames, each.hostname);
-      if (!each.reported && !networks.isEmpty() && known.find(TASKS + each.hostname, networks).known()) {
+      if (!each.reported
+          && !networks.isEmpty()
+          && known.find(TASKS + each.hostname, networks).known()) {
         report(each);
       }
     }
@@ -190,7 +206,9 @@ public final class HostNames {
     ContainerSpec spec = task.service().task().container();
     String service = task.service().name();
     return spec.hostname() != null || keepsData(spec)
-        ? "set another hostname in the spec of " + service + " if its data does not depend on the name"
+        ? "set another hostname in the spec of "
+            + service
+            + " if its data does not depend on the name"
         : "replace this task with docker service update --force " + service;
   }
 }

@@ -87,6 +87,7 @@ public final class KernelPlaneSession {
   private volatile @Nullable AutoCloseable watch;
   private volatile Supplier<List<PortProblem>> problems = List::of;
   private volatile @Nullable Supplier<View> views;
+  private volatile @Nullable NodeId self;
 
   public KernelPlaneSession(
       ContainerTools tools,
@@ -197,6 +198,7 @@ public final class KernelPlaneSession {
 
   public void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {
     problems = () -> problems(id, states.get());
+    self = id;
     views = states;
     tools.hostNames().follow(states);
     hostSubnets.follow(states);
@@ -323,30 +325,28 @@ public final class KernelPlaneSession {
             });
   }
 
+  /** Returns the notices about IPv6 and about the operator's firewall. */
+  public CompletionStage<List<Notice>> notices() {
+    Supplier<View> states = views;
+    NodeId own = self;
+    if (states == null || own == null) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    View view = states.get();
+    return tools
+        .work()
+        .call(
+            () ->
+                Stream.concat(
+                        Ipv6Notices.ofPorts(view).stream(),
+                        OperatorRules.notices(namespace, view, own).stream())
+                    .toList());
+  }
+
   /**
    * Diagnoses the kernel's configuration and then probes the data path. The probes come last,
    * because a repair may unblock the path.
    */
-  /** Returns the notices about IPv6. A firewall that cannot be read causes none. */
-  public CompletionStage<List<Notice>> notices() {
-    Supplier<View> states = views;
-    if (states == null) {
-      return CompletableFuture.completedFuture(List.of());
-    }
-    List<Notice> ofPorts = Ipv6Notices.ofPorts(states.get());
-    List<Notice> ofTenants = Ipv6Notices.ofTenantNetworks(states.get());
-    return ofTenants.isEmpty()
-        ? CompletableFuture.completedFuture(ofPorts)
-        : tools
-            .work()
-            .call(() -> OperatorRules.coverOnlyIpv4(namespace))
-            .handle(
-                (onlyIpv4, unreadable) ->
-                    Boolean.TRUE.equals(onlyIpv4)
-                        ? Stream.concat(ofPorts.stream(), ofTenants.stream()).toList()
-                        : ofPorts);
-  }
-
   private CompletionStage<List<Difference>> diagnose(KernelNode made, boolean repair) {
     CompletableFuture<List<Difference>> hindered = new CompletableFuture<>();
     loop.schedule(

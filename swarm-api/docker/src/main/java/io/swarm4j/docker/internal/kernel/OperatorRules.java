@@ -1,6 +1,10 @@
 package io.swarm4j.docker.internal.kernel;
 
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Notice;
 import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
+import io.swarm4j.store.View;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,17 +34,50 @@ final class OperatorRules {
   private OperatorRules() {}
 
   /**
-   * Checks whether the operator has such a rule for IPv4, and none for IPv6. This method blocks.
+   * Returns the doctor's notices about the rules that a node lacks. This method blocks. A firewall
+   * that cannot be read counts as one without rules.
    */
-  static boolean coverOnlyIpv4(NetworkNamespace host) throws IOException {
+  static List<Notice> notices(NetworkNamespace host, View view, NodeId node) {
+    List<Notice> ofIpv6 = Ipv6Notices.ofTenantNetworks(view);
+    boolean hasTenants =
+        view.tasksOn(node).stream()
+            .anyMatch(task -> !task.scope().isEmpty() && !task.state().isTerminal());
+    if (!hasTenants && ofIpv6.isEmpty()) {
+      return List.of();
+    }
+    Set<String> families;
+    String finding = "no rule of its firewall was found that keeps them from your private network";
+    try {
+      families = families(listings(host));
+    } catch (IOException unreadable) {
+      families = Set.of();
+      finding =
+          "its firewall could not be read ("
+              + unreadable.getMessage()
+              + "), so they may reach your private network";
+    }
+    if (families.contains("ip")) {
+      return families.contains("ip6") ? List.of() : ofIpv6;
+    } else if (!hasTenants) {
+      return List.of();
+    }
+    Node known = view.node(node);
+    return List.of(
+        new Notice(
+            Notice.Kind.PRIVATE_NETWORK_OPEN,
+            "node " + (known == null ? node : known.hostname()),
+            "it has containers of tenants, and " + finding,
+            "load the rules from step 2 of docs/securing-tenants.md at each boot"));
+  }
+
+  private static List<String> listings(NetworkNamespace host) throws IOException {
     List<String> command =
         new ArrayList<>(
             host.path().isEmpty() ? List.of() : List.of("nsenter", "--net=" + host.path(), "--"));
     command.addAll(List.of("sh", "-c", LISTINGS));
     ProcessBuilder listing =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
-    return families(Subprocess.run(listing, "", LIMIT).output().lines().toList())
-        .equals(Set.of("ip"));
+    return Subprocess.run(listing, "", LIMIT).output().lines().toList();
   }
 
   /**

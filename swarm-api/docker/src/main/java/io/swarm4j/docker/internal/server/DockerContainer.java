@@ -1,6 +1,5 @@
 package io.swarm4j.docker.internal.server;
 
-import io.swarm4j.model.ContainerHostName;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -34,6 +33,7 @@ import io.swarm4j.docker.internal.container.EngineContainers;
 import io.swarm4j.docker.internal.container.EngineTask;
 import io.swarm4j.docker.internal.server.ContainerLifecycle.Ending;
 import io.swarm4j.docker.internal.server.ContainerLifecycle.Progress;
+import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
