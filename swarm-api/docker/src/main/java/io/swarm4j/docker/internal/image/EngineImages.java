@@ -119,7 +119,19 @@ public final class EngineImages {
   public void pull(
       String image, String platform, @Nullable Payload login, Consumer<Reason> progress)
       throws InterruptedException {
-    new Download(image, platform, progress, cancel -> {}).run(logins.of(image, login, true));
+    new Download(image, platform, progress, cancel -> {}).run(loginsForPull(image, login, true));
+  }
+
+  /**
+   * Returns the credentials to try for a pull. There are none if Podman completes the reference to
+   * the name of a local image, because it would send them to the registry of that image.
+   */
+  private List<AuthConfig> loginsForPull(
+      String image, @Nullable Payload ofService, boolean ofNode) {
+    boolean isRedirected =
+        engine.isPodman()
+            && sought(image).filter(found -> !ImageStore.isInRepository(found, image)).isPresent();
+    return isRedirected ? List.of() : logins.of(image, ofService, ofNode);
   }
 
   /** Returns the node's credentials for the registry of an image. */
@@ -152,7 +164,9 @@ public final class EngineImages {
     }
     String denial = "";
     try {
-      denial = pullAndRecord(task, image, present, progress, cancel);
+      // Podman would complete a short name to that of the foreign image, and pull that image.
+      String wanted = isForeign ? new ImageReference(image).qualified() : image;
+      denial = pullAndRecord(task, wanted, present, progress, cancel);
     } catch (TaskFailure failed) {
       if (isForeign) {
         throw notInRepository(image, detail(failed) + "; ");
@@ -265,7 +279,8 @@ public final class EngineImages {
       Consumer<Reason> progress,
       Consumer<AutoCloseable> cancel)
       throws InterruptedException {
-    List<AuthConfig> tried = logins.of(image, task.service().registryLogin(), task.scope() == null);
+    List<AuthConfig> tried =
+        loginsForPull(image, task.service().registryLogin(), task.scope() == null);
     // The pull overwrites the traces that the operator has left on the image.
     review();
     ImageStore.Image former = present.map(ImageStore.Image::of).orElse(null);

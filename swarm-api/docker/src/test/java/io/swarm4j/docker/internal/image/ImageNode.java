@@ -51,7 +51,10 @@ final class ImageNode implements ImageCollector.Disk {
   /** Prepares the image of a task, and returns its id. */
   String run(ScopeId scope, String image, String password) {
     Payload login = password == null ? null : Payload.of("{\"password\": \"" + password + "\"}");
-    ServiceSpec spec = ServiceSpec.of("web", image).withRegistryLogin(login);
+    return run(scope, ServiceSpec.of("web", image).withRegistryLogin(login));
+  }
+
+  String run(ScopeId scope, ServiceSpec spec) {
     TaskContext task =
         new TaskContext(
             null, spec, "web.1", Map.of(), "web", List.of(), null, "", scope, scope != null);

@@ -62,6 +62,12 @@ final class ImageStoreStub implements AutoCloseable {
   /** The ids of the deleted images, in the order of their deletion. */
   final List<String> deleted = new CopyOnWriteArrayList<>();
 
+  /** The requested pulls, with the suffix " with login" for those that had the password. */
+  final List<String> pulls = new CopyOnWriteArrayList<>();
+
+  /** Whether the engine poses as Podman, which also finds an image by the end of its name. */
+  volatile boolean podman;
+
   volatile Fate fate = Fate.SUCCEEDS;
 
   /** Whether loads and pulls stamp an image, which they do not in Docker's classic image store. */
@@ -186,6 +192,9 @@ final class ImageStoreStub implements AutoCloseable {
     }
     byte[] bytes = text.toString().getBytes(UTF_8);
     exchange.getResponseHeaders().add("Api-Version", "1.46");
+    if (podman) {
+      exchange.getResponseHeaders().add("Libpod-Api-Version", "5.8.2");
+    }
     // On a reused connection, the delayed acknowledgement of the headers would hold back the body.
     exchange.getResponseHeaders().add("Connection", "close");
     exchange.sendResponseHeaders(values == null ? 404 : 200, bytes.length == 0 ? -1 : bytes.length);
@@ -198,6 +207,7 @@ final class ImageStoreStub implements AutoCloseable {
     String tag = query.replaceFirst(".*tag=([^&]*).*", "$1");
     String name =
         query.replaceFirst(".*fromImage=([^&]*).*", "$1") + (tag.contains(":") ? "@" : ":") + tag;
+    pulls.add(name + (loggedIn ? " with login" : ""));
     beforeDownload.run();
     Map<String, String> begun = Map.of("status", "Pulling from " + name);
     boolean cached = name.contains("@") && names.containsKey(name);
@@ -219,7 +229,11 @@ final class ImageStoreStub implements AutoCloseable {
 
   private String find(String name) {
     return images.stream()
-        .filter(id -> id.equals(name) || namesOf(id).contains(name))
+        .filter(
+            id ->
+                id.equals(name)
+                    || namesOf(id).stream()
+                        .anyMatch(own -> own.equals(name) || (podman && own.endsWith("/" + name))))
         .findFirst()
         .orElse(null);
   }
