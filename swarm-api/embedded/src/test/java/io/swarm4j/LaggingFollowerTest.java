@@ -194,6 +194,10 @@ class LaggingFollowerTest {
         "Stacks.deploy",
         s -> s.stacks().deploy(ComposeFile.read("shop.yml", shop(2), shop)),
         deploy);
+    row(
+        "Stacks.declare",
+        s -> s.stacks().declare("own", ServiceSpec.of("cache", "cache:2")),
+        () -> leader.stacks().declare("own", ServiceSpec.of("cache", "cache:1")));
     row("Stacks.remove", deploy, s -> s.stacks().remove("shop"), deploy);
   }
 
