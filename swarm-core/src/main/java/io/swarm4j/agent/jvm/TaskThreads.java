@@ -58,7 +58,7 @@ final class TaskThreads {
       BiConsumer<List<Thread>, List<Thread>> remaining) {
     this.loan = loan;
     this.factory = time.newThreads(name, loan.group());
-    this.ownership = new ThreadOwnership(code, fenced, this::liveThreads);
+    this.ownership = new ThreadOwnership(code, fenced, loan.isReused(), this::liveThreads);
     this.remaining = remaining;
   }
 

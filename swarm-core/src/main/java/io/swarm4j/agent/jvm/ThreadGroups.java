@@ -30,15 +30,22 @@ final class ThreadGroups {
     private final ThreadGroup group;
 
     private final String service;
+    private final boolean reused;
     private volatile boolean passedOn;
 
-    private Loan(String service, ThreadGroup group) {
+    private Loan(String service, ThreadGroup group, boolean reused) {
+      this.reused = reused;
       this.service = service;
       this.group = group;
     }
 
     ThreadGroup group() {
       return group;
+    }
+
+    /** Checks whether an earlier task may have left a thread factory that uses the group. */
+    boolean isReused() {
+      return reused;
     }
 
     /** Checks whether the group belongs to a later task by now. */
@@ -67,10 +74,10 @@ final class ThreadGroups {
         earlier.add(oldest);
       } else if (isUnchanged(oldest.group)) {
         oldest.passedOn = true;
-        return new Loan(service, oldest.group);
+        return new Loan(service, oldest.group, true);
       }
     }
-    return new Loan(service, new ThreadGroup("swarm-task"));
+    return new Loan(service, new ThreadGroup("swarm-task"), false);
   }
 
   /** Checks that no task has lowered the group's priority, or has let Java 17 destroy the group. */

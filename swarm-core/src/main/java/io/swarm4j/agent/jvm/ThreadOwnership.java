@@ -41,10 +41,11 @@ final class ThreadOwnership {
   private final boolean fenced;
   private volatile boolean released;
 
-  ThreadOwnership(TaskCode code, boolean fenced, Supplier<List<Thread>> liveThreads) {
+  ThreadOwnership(
+      TaskCode code, boolean fenced, boolean sharedGroup, Supplier<List<Thread>> liveThreads) {
     this.code = code;
     this.fenced = fenced;
-    this.creations = new ThreadCreations(code, liveThreads);
+    this.creations = new ThreadCreations(code, sharedGroup, liveThreads);
   }
 
   /** Must be called on each spawned thread before it runs the task's code. */
