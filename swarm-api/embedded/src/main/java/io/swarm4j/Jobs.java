@@ -303,12 +303,14 @@ public interface Jobs {
   }
 
   /**
-   * Removes a waiting or failed request.
+   * Removes a waiting or failed request, or a request whose run cannot end because a thread ignores
+   * its interrupt. The next run then starts although that thread still runs.
    *
    * @param job the name of the job
    * @param id the id of the request
    * @throws io.swarm4j.model.NotFoundException if the job has no such request
-   * @throws io.swarm4j.model.ConflictException if the request is running
+   * @throws io.swarm4j.model.ConflictException if the request is running, or its task is fenced and
+   *     has not ended
    * @since 0.10.0
    */
   default void discardRequest(String job, String id) {

@@ -19,6 +19,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.QueuedRequest;
 import io.swarm4j.store.internal.QueuedRequest.Progress;
 import io.swarm4j.store.internal.RequestQueue.Entry;
+import io.swarm4j.store.internal.RequestTable;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,11 +112,32 @@ final class RequestAttempts {
   static long stoppingRuns(State state, Service job, JobStatus status) {
     return state.tasksOf(job.id()).stream()
         .filter(task -> !task.isDesiredAlive() && mayWork(state, task))
+        .filter(task -> !isDiscarded(state, job, status.run(task.iteration()), task))
         .map(Task::iteration)
         .distinct()
         .map(status::run)
         .filter(run -> run == null || !run.isActive())
         .count();
+  }
+
+  /** Checks whether a task cannot end, and an operator has discarded its run's request. */
+  static boolean isDiscarded(State state, Service job, @Nullable JobRun run, Task task) {
+    return isDispensable(state, task)
+        && (run == null
+            || (!run.isActive()
+                && JobVariables.isEnqueued(run)
+                && RequestTable.attemptedBy(state, job, run) == null));
+  }
+
+  /** Checks whether a task cannot end, and no lease forbids another task to run beside it. */
+  static boolean isDispensable(State state, Task task) {
+    return task.status().isStopping() && !state.specOf(task).isFenced();
+  }
+
+  static List<Task> workingTasks(State state, QueuedRequest.Attempt attempt) {
+    return state.tasksOf(attempt.service()).stream()
+        .filter(task -> task.iteration() == attempt.run() && mayWork(state, task))
+        .toList();
   }
 
   /**

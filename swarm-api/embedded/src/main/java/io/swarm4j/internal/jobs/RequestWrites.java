@@ -1,5 +1,7 @@
 package io.swarm4j.internal.jobs;
 
+import io.swarm4j.Jobs;
+import io.swarm4j.internal.RequestWarnings;
 import io.swarm4j.internal.records.RecordNames;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
@@ -8,7 +10,9 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.orchestrator.JobWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.QueuedRequest;
@@ -16,10 +20,14 @@ import io.swarm4j.store.internal.QueuedRequest.Progress;
 import io.swarm4j.store.internal.RequestQueue.Entry;
 import io.swarm4j.store.internal.RequestTable;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Provides the changes that users make to stored requests. */
 public final class RequestWrites {
+  private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
   private static final Instant LATEST_DUE = Instant.parse("9999-12-31T23:59:59Z");
 
   private RequestWrites() {}
@@ -77,15 +85,37 @@ public final class RequestWrites {
     Entry entry = find(tx, job, id);
     QueuedRequest.Attempt attempt = entry.request().progress().attempt();
     if (attempt != null) {
-      throw new ConflictException(
-          id
-              + " of job "
-              + job
-              + " is running; cancel run "
-              + attempt.run()
-              + ", and wait until its tasks have ended");
+      abandon(tx, id + " of job " + job, attempt);
     }
     tx.delete(entry.record().id());
+  }
+
+  /** Gives up a run whose remaining tasks cannot end, which frees its place. */
+  private static void abandon(Transaction tx, String request, QueuedRequest.Attempt attempt) {
+    List<Task> working = RequestAttempts.workingTasks(tx, attempt);
+    Service job = tx.service(attempt.service());
+    if (job == null
+        || working.isEmpty()
+        || !working.stream().allMatch(task -> RequestAttempts.isDispensable(tx, task))) {
+      throw new ConflictException(
+          request
+              + (working.stream()
+                      .anyMatch(task -> task.status().isStopping() && tx.specOf(task).isFenced())
+                  ? " has a fenced task whose thread does not end; end that thread, or restart its node"
+                  : " is running; cancel run "
+                      + attempt.run()
+                      + ", and wait until its tasks have ended"));
+    }
+    JobRun run = job.job() == null ? null : job.job().run(attempt.run());
+    if (run != null && run.isActive()) {
+      JobWrites.end(tx, job, run, JobRun.State.CANCELLED, "its request was discarded");
+    }
+    RequestWarnings.log(
+        LOG,
+        request
+            + " is discarded, although a thread of task "
+            + tx.nameOf(working.get(0))
+            + " still runs, and can overlap with the next run");
   }
 
   private static Entry find(State state, String job, String id) {

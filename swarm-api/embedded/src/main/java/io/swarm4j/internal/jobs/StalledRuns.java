@@ -33,7 +33,11 @@ final class StalledRuns {
       if (task.status().container() != null) {
         started.add(task.iteration());
       }
-      String problem = task.state().isTerminal() ? "" : problemOf(state, task, now);
+      String problem =
+          task.state().isTerminal()
+                  || RequestAttempts.isDiscarded(state, job, job.job().run(task.iteration()), task)
+              ? ""
+              : problemOf(state, task, now);
       if (!problem.isEmpty()) {
         problems.putIfAbsent(task.iteration(), "a task of run " + task.iteration() + " " + problem);
       }
@@ -51,7 +55,10 @@ final class StalledRuns {
 
   private static String problemOf(State state, Task task, Instant now) {
     if (task.status().isStopping()) {
-      return "does not end, and holds its place; the job's tasks show the reason";
+      return "does not end, and holds its place; the job's tasks show the reason"
+          + (RequestAttempts.isDispensable(state, task)
+              ? ", and discarding its request frees the place"
+              : "");
     } else if (task.status().reason() instanceof Reason.NodeLost) {
       return "is on a node that is lost";
     }
