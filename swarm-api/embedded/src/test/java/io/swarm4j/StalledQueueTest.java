@@ -6,6 +6,7 @@ import static io.swarm4j.JobRequest.State.WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobRun;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -191,6 +193,26 @@ class StalledQueueTest {
     sim.pass(Duration.ofSeconds(11));
 
     assertThat(jobs.runs("work").get(0).state()).isEqualTo(JobRun.State.TIMED_OUT);
+  }
+
+  @ParameterizedTest(name = "the node returns {0} s after the deadline")
+  @CsvSource({"10, COMPLETED", "45, TIMED_OUT"})
+  void theLeaderWaitsThirtySecondsForTheReportOfAnyOtherRun(int late, JobRun.State outcome) {
+    Cluster cluster = swarm.view().cluster();
+    swarm.update(
+        cluster.meta().version(), cluster.spec().withHeartbeatPeriod(Duration.ofSeconds(30)));
+    swarm.services().create(withDeadline(JOB.withConstraint("node.role==worker"), 30));
+    jobs.run("work", ANN);
+    sim.pass(Duration.ofSeconds(5));
+    String worker = sim.cluster().machineOf(sim.running("work").get(0).nodeId());
+
+    sim.cluster().kill(worker);
+    sim.cluster().deposeLeader();
+    sim.pass(Duration.ofSeconds(25 + late));
+    sim.cluster().powerOn(worker);
+    sim.pass(MINUTE);
+
+    assertThat(jobs.runs("work").get(0).state()).isEqualTo(outcome);
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +27,13 @@ import org.jspecify.annotations.Nullable;
  * uses one of the request's attempts. That time is not stored. A new leader takes the last change
  * of the task instead, which can extend the deadline but never shortens it. The deadline of any
  * other run counts from the start of the run.
+ *
+ * <p>A run whose node has yet to report may have finished in time, so the leader waits for that
+ * report. It waits at most {@link #MAX_WAIT_FOR_REPORT} unless the run is enqueued.
  */
 final class RunDeadlines {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MAX_WAIT_FOR_REPORT = Duration.ofSeconds(30);
 
   private final Control control;
   private final Map<Key, Watch> watches = new LinkedHashMap<>();
@@ -39,10 +44,10 @@ final class RunDeadlines {
    * The timer of one run.
    *
    * @param since the time from which the deadline counts
-   * @param overdue whether the deadline has passed, and the leader waits for news of the run's
-   *     tasks
+   * @param overdue the time since which the leader waits for news of the run's tasks, or null if
+   *     the deadline has not passed
    */
-  private record Watch(Instant since, boolean overdue, Timer timer) {}
+  private record Watch(Instant since, @Nullable Instant overdue, Timer timer) {}
 
   RunDeadlines(Control control) {
     this.control = control;
@@ -60,11 +65,11 @@ final class RunDeadlines {
     Duration deadline = job.spec().effectiveJob().deadline();
     Instant since = watches.containsKey(key) ? null : startOf(tx, job, run);
     if (deadline != null && since != null) {
-      arm(key, since, false, ClockSteps.remaining(control, since, deadline));
+      arm(key, since, null, ClockSteps.remaining(control, since, deadline));
     }
   }
 
-  private void arm(Key key, Instant since, boolean overdue, Duration wait) {
+  private void arm(Key key, Instant since, @Nullable Instant overdue, Duration wait) {
     watches.put(key, new Watch(since, overdue, control.after(wait, later -> timeOut(later, key))));
   }
 
@@ -92,7 +97,7 @@ final class RunDeadlines {
     Key key = new Key(job.id(), task.iteration());
     Watch known = watches.get(key);
     JobRun run = JobWrites.status(tx, job).run(task.iteration());
-    if (known != null && known.overdue) {
+    if (known != null && known.overdue != null) {
       timeOut(tx, key);
     } else if (run != null && run.isActive()) {
       watch(tx, job, run);
@@ -127,11 +132,15 @@ final class RunDeadlines {
     // A global job reopens its run with a new start time.
     Instant since = JobVariables.isEnqueued(run) ? watch.since : run.startedAt();
     Duration left = ClockSteps.remaining(control, since, deadline);
+    Instant overdue = Objects.requireNonNullElse(watch.overdue, tx.now());
+    boolean mayWait =
+        JobVariables.isEnqueued(run)
+            || ClockSteps.remaining(control, overdue, MAX_WAIT_FOR_REPORT).compareTo(Duration.ZERO)
+                > 0;
     if (left.compareTo(Duration.ZERO) > 0) {
-      arm(key, since, false, left);
-    } else if (JobVariables.isEnqueued(run)
-        && tasksOf(tx, job, run).anyMatch(task -> mayHaveEndedInTime(tx, task))) {
-      arm(key, since, true, POLL_INTERVAL);
+      arm(key, since, null, left);
+    } else if (mayWait && tasksOf(tx, job, run).anyMatch(task -> mayHaveEndedInTime(tx, task))) {
+      arm(key, since, overdue, POLL_INTERVAL);
     } else {
       JobWrites.end(
           tx,
