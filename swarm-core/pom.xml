@@ -30,6 +30,7 @@
       io.swarm4j.model.Service:13
       io.swarm4j.model.Service:15
       io.swarm4j.model.TaskStatus:7
+      io.swarm4j.model.TaskStatus:8
       io.swarm4j.model.UpdatePolicy:8
     </former.factories>
   </properties>

@@ -3,6 +3,7 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.agent.internal.StopState;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.JobRun;
@@ -244,8 +245,9 @@ class WorkersTest {
     }
   }
 
+  /** Waits for the stop through an internal method, because the public ones make a run give up. */
   private static void whenStopping(Call call, CountDownLatch asked) {
-    while (!call.task().stopping()) {
+    while (!((StopState) call.task()).mustEnd()) {
       Thread.onSpinWait();
     }
     asked.countDown();

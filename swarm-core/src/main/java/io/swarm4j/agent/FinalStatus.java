@@ -1,30 +1,110 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.Container.Exit;
+import io.swarm4j.agent.internal.EndFacts;
+import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.RestartPolicy.RestartCondition;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.TaskStatus.EndCause;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.internal.Failures;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the final status of a task that has exited or failed without being stopped by the agent.
+ * Decides the cause and the final status of a task that has exited or failed while the agent was
+ * not stopping it. All runtimes share these rules, which {@code docs/health.md} explains.
  */
 final class FinalStatus {
+  /** The exit code of a program that a signal has ended is this number plus the signal's. */
+  private static final int SIGNALLED = 128;
+
+  /** The exit codes of an orderly stop, a kill, and a container that its engine has lost. */
+  private static final Set<Integer> CODES_OF_A_SHUTDOWN = Set.of(0, 137, 255);
+
+  private static final String STOPPED_BY_CLIENT =
+      "task: stopped by another client of the container engine";
+
   private FinalStatus() {}
 
+  /** Returns the cause of an exit. */
+  static EndCause causeOf(Exit exit, EndFacts facts) {
+    if (TaskEnds.OUTAGE.equals(exit.reason())) {
+      return EndCause.SWARM;
+    } else if (exit.outOfMemory() || !(exit.reason() instanceof Reason.Exited)) {
+      return EndCause.ITSELF;
+    }
+    return switch (facts.stop()) {
+      case BY_NODE -> EndCause.SWARM;
+      case BY_CLIENT -> EndCause.OTHER_CLIENT;
+      case BY_ENGINE -> EndCause.SHUTDOWN;
+      case NONE ->
+          facts.restartedUnseen()
+                  && (CODES_OF_A_SHUTDOWN.contains(exit.code())
+                      || exit.code() == SIGNALLED + facts.stopSignal())
+              ? EndCause.UNKNOWN
+              : EndCause.ITSELF;
+    };
+  }
+
   /**
-   * Returns the final status of a task whose program has exited. The state is {@code COMPLETE} for
-   * exit code 0 without a start failure, and {@code FAILED} otherwise.
+   * Returns the final status of a task whose program has exited.
+   *
+   * @param assignment the task's assignment, or null for an adopted task that has none yet
    */
-  static TaskStatus exited(TaskStatus last, Instant now, Exit exit) {
+  static TaskStatus exited(
+      TaskStatus last,
+      Instant now,
+      Exit exit,
+      EndFacts facts,
+      NodeId node,
+      @Nullable Assignment assignment) {
     if (TaskEnds.OUTAGE.equals(exit.reason())) {
       // A task that was shut down is replaced whatever its restart policy says.
       return of(last, now, TaskState.SHUTDOWN, "shutdown", "", exit.reason());
     }
+    EndCause cause = causeOf(exit, facts);
+    ServiceSpec spec = assignment == null ? null : assignment.service();
+    TaskStatus status =
+        switch (cause) {
+          case ITSELF -> result(last, now, exit);
+          case SWARM ->
+              assignment == null || assignment.task().isDesiredAlive()
+                  ? lost(last, now, node, "the node ended while it was stopping the task")
+                  : StopCause.desired(Duration.ZERO, assignment.task().status()).end(last, now);
+          case OTHER_CLIENT ->
+              spec != null && spec.mode().isJob() && exit.code() == 0
+                  ? of(last, now, TaskState.FAILED, "started", STOPPED_BY_CLIENT, exit.reason())
+                  : result(last, now, exit);
+          case SHUTDOWN -> lost(last, now, node, "the container engine has shut down");
+          case UNKNOWN ->
+              spec != null && spec.task().effectiveRestart().condition() == RestartCondition.NONE
+                  ? result(last, now, exit)
+                  : lost(
+                      last,
+                      now,
+                      node,
+                      "the container has exited unseen, and its engine or machine has restarted");
+        };
+    return cause == EndCause.ITSELF ? status : status.withEndCause(cause);
+  }
+
+  private static TaskStatus lost(TaskStatus last, Instant now, NodeId node, String why) {
+    return StopCause.withNode(Duration.ZERO, node, why).end(last, now);
+  }
+
+  /**
+   * Returns the status that an exit code stands for. The state is {@code COMPLETE} for the code 0
+   * without a start failure, and {@code FAILED} otherwise.
+   */
+  private static TaskStatus result(TaskStatus last, Instant now, Exit exit) {
     if (exit.code() != 0) {
       String detail = exit.outOfMemory() ? "out of memory" : exit.message();
       String err =

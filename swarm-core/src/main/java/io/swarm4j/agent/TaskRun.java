@@ -1,6 +1,7 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.Container.Exit;
+import io.swarm4j.agent.internal.EndFacts;
 import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.OwnEnd;
 import io.swarm4j.agent.internal.TaskLease;
@@ -225,7 +226,11 @@ final class TaskRun {
       abandon();
       return;
     }
-    if (status.state() == TaskState.RUNNING && !known.state().isTerminal()) {
+    Exit exit = exit();
+    if (isOver() && !stopping && exit != null && !known.state().isTerminal()) {
+      // The status of an exit depends on the spec, and nothing has been reported without it.
+      status = files.redacted(withExit(exitStatus(known, exit)));
+    } else if (status.state() == TaskState.RUNNING && !known.state().isTerminal()) {
       boolean healthy = known.state() == TaskState.RUNNING;
       status =
           healthy
@@ -543,7 +548,7 @@ final class TaskRun {
               return files.redacted(
                   withExit(
                       isOfJob() && unasked && exit != null
-                          ? FinalStatus.exited(last, loop.now(), exit)
+                          ? exitStatus(last, exit)
                           : cause.end(last, loop.now())));
             },
             loop);
@@ -597,7 +602,26 @@ final class TaskRun {
       return; // If the task is being stopped, stop() reports the final status.
     }
     readiness.close();
-    end(FinalStatus.exited(status, loop.now(), exit));
+    end(exitStatus(status, exit));
+  }
+
+  private TaskStatus exitStatus(TaskStatus last, Exit exit) {
+    TaskStatus end =
+        FinalStatus.exited(last, loop.now(), exit, endFacts(), agent.node(), assignment);
+    if (end.endCause() == TaskStatus.EndCause.UNKNOWN
+        && end.state() != TaskState.SHUTDOWN
+        && !assignment().task().state().isTerminal()) {
+      LOG.warn(
+          "task={} keeps its exit code {}, because its restart condition is none, but a restart of its"
+              + " engine or machine may have stopped it before it had finished",
+          assignment().name(),
+          exit.code());
+    }
+    return end;
+  }
+
+  private EndFacts endFacts() {
+    return container instanceof LastingContainer lasting ? lasting.endFacts() : EndFacts.NONE;
   }
 
   private void fail(Throwable failure) {

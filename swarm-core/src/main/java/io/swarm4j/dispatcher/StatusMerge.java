@@ -97,6 +97,9 @@ final class StatusMerge {
         && tx.cluster().featureLevel() < ImageVolumes.LEVEL) {
       merged = merged.withContainer(container.withImageVolumes(List.of()));
     }
+    if (tx.cluster().featureLevel() < TaskEnds.CAUSE_LEVEL) {
+      merged = merged.withEndCause(null);
+    }
     if (!merged.equals(task.status())) {
       tx.put(task.withStatus(merged));
     }

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *     started
  * @param marks the facts about the task on which the managers act. A swarm below feature level 10
  *     stores none, so prefer {@link #isStopping()}
+ * @param endCause why the task's program has exited, if its node has found that it may not have
+ *     ended by itself. It is null otherwise, and in a swarm below feature level 12
  */
 @RecordBuilder
 public record TaskStatus(
@@ -35,8 +37,27 @@ public record TaskStatus(
     @Nullable Reason reason,
     @Nullable ContainerStatus container,
     @Nullable TaskHealth health,
-    @SinceLevel(value = 10, instead = SinceLevel.NOTHING) Set<Mark> marks)
+    @SinceLevel(value = 10, instead = SinceLevel.NOTHING) Set<Mark> marks,
+    @SinceLevel(value = 12, instead = SinceLevel.NOTHING) @Nullable EndCause endCause)
     implements TaskStatusBuilder.With {
+
+  /**
+   * The cause of a task's end. See {@code docs/health.md} in the manual.
+   *
+   * @since 0.12.0
+   */
+  public enum EndCause {
+    /** The task has completed, failed or been rejected by itself. */
+    ITSELF,
+    /** The swarm has stopped the task. */
+    SWARM,
+    /** Another client of the container engine has stopped the task, as with {@code docker stop}. */
+    OTHER_CLIENT,
+    /** The task's machine or engine has shut down, or its node was lost. */
+    SHUTDOWN,
+    /** The task has exited unseen, in a way that a later restart of its engine could explain. */
+    UNKNOWN
+  }
 
   /**
    * A fact about a task that its state and the type of its reason do not express.
@@ -75,7 +96,8 @@ public record TaskStatus(
    * @param health the result of the task's health checks, or null if it has none or they have not
    *     started
    * @param marks the facts about the task on which the managers act
-   * @since 0.10.0
+   * @param endCause why the task's program has exited if it may not have ended by itself, or null
+   * @since 0.12.0
    */
   public TaskStatus {
     if (state != TaskState.RUNNING && reason == null) {
@@ -85,6 +107,34 @@ public record TaskStatus(
         marks == null || marks.isEmpty()
             ? Set.of()
             : Collections.unmodifiableSet(EnumSet.copyOf(marks));
+  }
+
+  /**
+   * Creates a status without the cause of an end. In any state other than {@link
+   * TaskState#RUNNING}, a null reason is replaced by {@link Reason.InProgress}.
+   *
+   * @param state the lifecycle state that the task has reached
+   * @param at the time at which the task reached that state
+   * @param message a short description in Docker's wording, such as {@code started}
+   * @param err the error message, or an empty string if there is none
+   * @param reason the reason why the task is not running or not serving, or null while it is
+   *     serving
+   * @param container the status of the task's container or process, or null before it is created
+   * @param health the result of the task's health checks, or null if it has none or they have not
+   *     started
+   * @param marks the facts about the task on which the managers act
+   * @since 0.10.0
+   */
+  public TaskStatus(
+      TaskState state,
+      Instant at,
+      String message,
+      String err,
+      @Nullable Reason reason,
+      @Nullable ContainerStatus container,
+      @Nullable TaskHealth health,
+      Set<Mark> marks) {
+    this(state, at, message, err, reason, container, health, marks, null);
   }
 
   /**
@@ -174,7 +224,7 @@ public record TaskStatus(
       // The other marks describe the former reason.
       kept = marks.contains(Mark.STOPPING) ? Set.of(Mark.STOPPING) : Set.of();
     }
-    return new TaskStatus(state, at, message, newErr, newReason, container, health, kept);
+    return new TaskStatus(state, at, message, newErr, newReason, container, health, kept, endCause);
   }
 
   /**

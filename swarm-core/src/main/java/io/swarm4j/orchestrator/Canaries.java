@@ -102,7 +102,7 @@ final class Canaries {
             slot ->
                 tasks(state, service, slot).stream()
                     .filter(task -> task.desiredState() != TaskState.REMOVE)
-                    .filter(TaskEnds::endedByItself)
+                    .filter(TaskEnds::keepsResult)
                     .limit(1))
         .toList();
   }

@@ -85,7 +85,7 @@ final class IdleAttempts {
   /** Checks whether a task has no outcome of its own, and is lost, stopped or not released yet. */
   private static boolean isIdle(Transaction tx, Task task) {
     return task.state().isTerminal()
-        ? !TaskEnds.endedByItself(task)
+        ? !TaskEnds.keepsResult(task)
         : !task.isDesiredAlive() || isHeldBack(task) || LostNodes.holds(tx, task);
   }
 

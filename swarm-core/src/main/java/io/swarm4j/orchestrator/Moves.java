@@ -349,7 +349,7 @@ final class Moves {
       return;
     }
     Departure departure = new Departure(takeover.cause(), takeover.detail());
-    Duration pause = TaskEnds.endedByItself(successor) ? RETRY : Duration.ZERO;
+    Duration pause = TaskEnds.keepsResult(successor) ? RETRY : Duration.ZERO;
     for (Task task : Takeovers.predecessors(tx, successor)) {
       if (!pause.isZero()) {
         retries.add(task.id());

@@ -44,7 +44,7 @@ final class RestartHistory {
    * is always replaced.
    */
   boolean allows(RestartPolicy policy, Task ended, boolean job) {
-    if (!TaskEnds.endedByItself(ended)) {
+    if (!TaskEnds.keepsResult(ended)) {
       return true;
     }
     RestartCondition condition = policy.condition();
@@ -84,13 +84,13 @@ final class RestartHistory {
    * or failed on its own.
    */
   void restarted(RestartPolicy policy, Task old, Instant at) {
-    if (policy.maxAttempts() > 0 && TaskEnds.endedByItself(old)) {
+    if (policy.maxAttempts() > 0 && TaskEnds.keepsResult(old)) {
       restarts.add(at, 1);
       restarts.keepNewest(policy.maxAttempts());
     }
     Duration life = Duration.between(old.meta().createdAt(), at);
     boolean stable = life.compareTo(policy.backoff().stableAfter()) >= 0;
-    if (stable || !TaskEnds.endedByItself(old)) {
+    if (stable || !TaskEnds.keepsResult(old)) {
       quickFailures = 0;
     } else if (!TaskEnds.wasKilledByFault(old)) {
       quickFailures++;

@@ -270,7 +270,7 @@ public final class RestartSupervisor implements Reconciler {
       return null;
     }
     if (present.job() != null
-        && TaskEnds.endedByItself(old)
+        && TaskEnds.keepsResult(old)
         && JobVariables.isEnqueued(present.job().run(old.iteration()))) {
       // The queue retries the request with a new run, so the delay does not occupy this run.
       return null;
@@ -318,7 +318,7 @@ public final class RestartSupervisor implements Reconciler {
    */
   private void endedBeforeItsMove(Transaction tx, Service service, Task old) {
     List<Task> moves = Takeovers.movesOf(tx, old);
-    if (moves.isEmpty() || !TaskEnds.endedByItself(old)) {
+    if (moves.isEmpty() || !TaskEnds.keepsResult(old)) {
       return;
     }
     if (isFinal(tx, service, old)) {
@@ -474,7 +474,7 @@ public final class RestartSupervisor implements Reconciler {
    */
   private static Duration delay(
       Transaction tx, RestartPolicy policy, RestartHistory history, @Nullable Task old) {
-    if (tx.cluster().spec().failover() != null && (old == null || !TaskEnds.endedByItself(old))) {
+    if (tx.cluster().spec().failover() != null && (old == null || !TaskEnds.keepsResult(old))) {
       return Duration.ZERO;
     }
     Node node = old == null ? null : PendingStarts.nodeOf(tx, old);

@@ -594,7 +594,7 @@ final class Rollout {
   }
 
   private static boolean isGoneWithItsNode(Task task) {
-    return task.state().isTerminal() && !TaskEnds.endedByItself(task);
+    return task.state().isTerminal() && !TaskEnds.keepsResult(task);
   }
 
   /**

@@ -55,7 +55,7 @@ final class RolloutProof {
    */
   static boolean hasAnyTried(State state, Service service) {
     return state.tasksOf(service.id()).stream()
-        .filter(task -> task.isDesiredAlive() || TaskEnds.endedByItself(task))
+        .filter(task -> task.isDesiredAlive() || TaskEnds.keepsResult(task))
         .anyMatch(task -> !OutdatedTasks.isOutdated(state, service, task));
   }
 
@@ -67,7 +67,7 @@ final class RolloutProof {
   static boolean hasRun(Task task) {
     TaskHealth health = task.status().health();
     return isUpAndListening(task)
-        || (TaskEnds.endedByItself(task)
+        || (TaskEnds.keepsResult(task)
             && task.status().container() != null
             && (health == null || health.state() == TaskHealth.State.HEALTHY));
   }

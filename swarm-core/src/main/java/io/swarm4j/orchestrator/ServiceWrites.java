@@ -287,7 +287,7 @@ public final class ServiceWrites {
     ServiceSpec own = service.specAt(old.specVersion());
     boolean keepsItsOwn =
         isPaused(service)
-            && !TaskEnds.endedByItself(old)
+            && !TaskEnds.keepsResult(old)
             && OutdatedTasks.isOutdated(tx, service, old);
     return own != null && keepsItsOwn
         ? service

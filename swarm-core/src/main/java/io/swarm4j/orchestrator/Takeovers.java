@@ -113,7 +113,7 @@ public final class Takeovers {
       }
     }
     for (Task task : slot) {
-      if (TaskEnds.endedByItself(task) && task.meta().version() > last.meta().version()) {
+      if (TaskEnds.keepsResult(task) && task.meta().version() > last.meta().version()) {
         last = task;
       }
     }

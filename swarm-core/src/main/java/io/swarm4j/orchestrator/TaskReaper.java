@@ -235,7 +235,7 @@ public final class TaskReaper implements Reconciler {
     return service != null
         && attempts(service) > 0
         && task.specVersion() == service.forSlot(task.slot()).specVersion()
-        && TaskEnds.endedByItself(task);
+        && TaskEnds.keepsResult(task);
   }
 
   private static int attempts(Service service) {

@@ -40,6 +40,11 @@ public interface LastingContainer extends Container {
    */
   void endRecorded();
 
+  /** Returns the circumstances of the exit, which are valid once the exit stage has completed. */
+  default EndFacts endFacts() {
+    return EndFacts.NONE;
+  }
+
   /** Passes an adopted container the context of its task, which health callbacks receive. */
   default void resume(TaskContext task) {}
 

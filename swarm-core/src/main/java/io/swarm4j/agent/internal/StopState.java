@@ -10,6 +10,12 @@ public interface StopState {
   /** Checks whether the task was stopped or killed, has returned, or has lost its lease. */
   boolean mustEnd();
 
+  /**
+   * Checks whether the task's code has learned of its stop from {@code JvmTask.stopping} or {@code
+   * JvmTask.awaitStop}.
+   */
+  boolean isStopObserved();
+
   /** Blocks until the task is stopped or killed, or has returned. */
   void awaitMustEnd() throws InterruptedException;
 }

@@ -97,6 +97,7 @@ final class LiveTask implements JvmTask, StopState {
   private @Nullable Payload result;
   private String unhealthy = "";
   private boolean stopping;
+  private boolean stopObserved;
   private boolean endedUnasked;
   private boolean awaitsStop;
   private boolean finished;
@@ -508,7 +509,16 @@ final class LiveTask implements JvmTask, StopState {
   public boolean stopping() {
     synchronized (lock) {
       unwindIfKilled();
-      return mustEnd();
+      boolean ends = mustEnd();
+      stopObserved |= ends;
+      return ends;
+    }
+  }
+
+  @Override
+  public boolean isStopObserved() {
+    synchronized (lock) {
+      return stopObserved;
     }
   }
 
@@ -549,6 +559,7 @@ final class LiveTask implements JvmTask, StopState {
   public void awaitStop() throws InterruptedException {
     synchronized (lock) {
       awaitMustEnd();
+      stopObserved = true;
       unwindIfKilled();
     }
   }

@@ -4,13 +4,19 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.TaskStatus.EndCause;
 import io.swarm4j.model.TaskStatus.Mark;
 import java.util.EnumSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Distinguishes a task's own failure from the loss of its node. The task's state can be {@code
- * FAILED} in both cases.
+ * Reads how a task has ended. Restart policies, updates, runs, queues and convergence all ask this
+ * class, and the agent's {@code FinalStatus} decides what it reads.
+ *
+ * <p>A task either <em>keeps its result</em>, so that its exit code counts, or it is treated as if
+ * the swarm had stopped it or its node were lost. The state and the reason express that difference
+ * at every feature level.
  */
 public final class TaskEnds {
 
@@ -33,7 +39,23 @@ public final class TaskEnds {
   /** The feature level from which {@link #KILLED_UNDER_POLICY} may be used. */
   public static final int KILLED_UNDER_POLICY_LEVEL = 11;
 
+  /** The feature level from which {@link TaskStatus#endCause} is stored. */
+  public static final int CAUSE_LEVEL = 12;
+
   private TaskEnds() {}
+
+  /** Returns the cause of a task's end, or null if the task has not ended. */
+  public static @Nullable EndCause cause(Task task) {
+    TaskStatus status = task.status();
+    if (!task.state().isTerminal() || status.endCause() != null) {
+      return status.endCause();
+    } else if (keepsResult(task)) {
+      return EndCause.ITSELF;
+    }
+    return endedWithNode(task) || task.state() == TaskState.ORPHANED
+        ? EndCause.SHUTDOWN
+        : EndCause.SWARM;
+  }
 
   /**
    * Returns whether an injected fault has killed the task, so that its end says nothing about its
@@ -56,7 +78,7 @@ public final class TaskEnds {
    * Returns whether the task completed, failed or was rejected, as opposed to being stopped by the
    * swarm or lost with its node.
    */
-  public static boolean endedByItself(Task task) {
+  public static boolean keepsResult(Task task) {
     return task.state() == TaskState.COMPLETE || isOwnFailure(task);
   }
 

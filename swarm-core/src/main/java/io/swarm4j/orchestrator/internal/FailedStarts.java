@@ -85,7 +85,7 @@ public final class FailedStarts {
 
   private static List<Task> endedTasks(State state, Service service, UpdateStatus status) {
     return state.tasksOf(service.id()).stream()
-        .filter(TaskEnds::endedByItself)
+        .filter(TaskEnds::keepsResult)
         .filter(task -> !task.meta().updatedAt().isBefore(status.startedAt()))
         .filter(task -> !OutdatedTasks.isOutdated(state, service, task))
         .toList();

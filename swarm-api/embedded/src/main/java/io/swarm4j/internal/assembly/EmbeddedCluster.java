@@ -383,7 +383,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
                 agentLoop,
                 watchLoop,
                 options.time().newChance(),
-                previousRun.forAgentOf(node.name(), members.seenFrom(node.name())),
+                previousRun.forAgentOf(
+                    node.name(), finishedRuns.filter(members.seenFrom(node.name()))),
                 names);
     agent.tell(finishedRuns);
     agent.countConnectionsOf(all -> takeConnections(id, all));
@@ -662,6 +663,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
     Closeables.runAll(
         () -> closing = true,
+        finishedRuns::withholdFailures,
         host::withdrawCalls,
         () -> closed = true,
         host.chain()::close,

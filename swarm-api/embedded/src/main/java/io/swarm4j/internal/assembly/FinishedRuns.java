@@ -1,13 +1,13 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.agent.AgentListener;
+import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Redactor;
-import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.StoreTransaction;
 import java.util.Map;
 import java.util.Set;
@@ -19,16 +19,37 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>The reconcilers have stopped by then, because they would start further runs and replace the
  * stopping tasks of services. This class therefore writes directly to the leader's store, and the
- * next start ends the runs and their requests. A task that has ended because of the close is not
- * stored, and is replaced at the next start. This class is thread-safe.
+ * next start ends the runs and their requests. Only completions are stored, because the close
+ * itself can make a task fail, for example by ending a call for which the task waits. Any other
+ * task is replaced at the next start. This class is thread-safe.
  */
 final class FinishedRuns implements AgentListener {
   private final Members members;
   private final Map<TaskId, TaskStatus> uncommitted = new ConcurrentHashMap<>();
+  private volatile boolean withholding;
   private volatile boolean closing;
 
   FinishedRuns(Members members) {
     this.members = members;
+  }
+
+  /** Withholds all ends but completions from the leader. This is the first step of a close. */
+  void withholdFailures() {
+    withholding = true;
+  }
+
+  /** Returns a connector whose reports obey {@link #withholdFailures}. */
+  Managers filter(Managers managers) {
+    return RewrittenReports.of(
+        managers,
+        task ->
+            withholding && task.status().state().isTerminal() && !isCompletion(task.status())
+                ? null
+                : task);
+  }
+
+  private static boolean isCompletion(TaskStatus status) {
+    return status.state() == TaskState.COMPLETE;
   }
 
   /** Stops the reconcilers of all managers, and takes over the storing of outcomes. */
@@ -39,7 +60,7 @@ final class FinishedRuns implements AgentListener {
 
   @Override
   public void changed(TaskId task, TaskStatus status) {
-    if (closing && status.state().isTerminal()) {
+    if (closing && isCompletion(status)) {
       uncommitted.put(task, status);
       submit(task, status);
     }
@@ -64,11 +85,8 @@ final class FinishedRuns implements AgentListener {
     StoreTransaction tx = leader.store().begin();
     Task task = tx.task(id);
     if (task != null && task.iteration() > 0 && !task.state().isTerminal()) {
-      // The status has no marks, because the swarm's feature level may not allow them.
-      Task ended = task.withStatus(Redactor.cut(status).withMarks(Set.of()));
-      if (ended.state() == TaskState.COMPLETE || TaskEnds.isOwnFailure(ended)) {
-        tx.put(ended);
-      }
+      // The status has no marks and no cause, because the swarm's feature level may not allow them.
+      tx.put(task.withStatus(Redactor.cut(status).withMarks(Set.of()).withEndCause(null)));
     }
     var unused = leader.store().commit(tx).thenRun(() -> uncommitted.remove(id));
   }

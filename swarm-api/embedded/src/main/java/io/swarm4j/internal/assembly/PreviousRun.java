@@ -1,7 +1,6 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToManager.TaskReport;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
@@ -69,48 +68,22 @@ final class PreviousRun implements AutoCloseable {
     if (crashed || !started.add(node)) {
       return managers;
     }
-    return (receiver, closed) -> new AfterClose(managers.connect(receiver, closed));
+    return RewrittenReports.of(
+        managers, task -> FormerTexts.endedInRestart(task.status()) ? shutDown(task) : task);
   }
 
-  private record AfterClose(Managers.Link link) implements Managers.Link {
-    @Override
-    public void send(ToManager message) {
-      link.send(
-          message instanceof ToManager.Report report
-                  && report.tasks().stream().anyMatch(AfterClose::isLost)
-              ? new ToManager.Report(
-                  report.session(),
-                  report.sequence(),
-                  report.tasks().stream()
-                      .map(task -> isLost(task) ? shutDown(task) : task)
-                      .toList(),
-                  report.description(),
-                  report.usage())
-              : message);
-    }
-
-    private static boolean isLost(TaskReport task) {
-      return FormerTexts.endedInRestart(task.status());
-    }
-
-    private static TaskReport shutDown(TaskReport task) {
-      TaskStatus lost = task.status();
-      return new TaskReport(
-          task.task(),
-          new TaskStatus(
-              TaskState.SHUTDOWN,
-              lost.at(),
-              "shutdown",
-              lost.err(),
-              lost.reason(),
-              lost.container(),
-              lost.health()));
-    }
-
-    @Override
-    public void close() {
-      link.close();
-    }
+  private static TaskReport shutDown(TaskReport task) {
+    TaskStatus lost = task.status();
+    return new TaskReport(
+        task.task(),
+        new TaskStatus(
+            TaskState.SHUTDOWN,
+            lost.at(),
+            "shutdown",
+            lost.err(),
+            lost.reason(),
+            lost.container(),
+            lost.health()));
   }
 
   @Override

@@ -61,7 +61,7 @@ public record TaskTally(
         continue; // Skips canary tasks, because they run in addition to the desired tasks.
       }
       if (!task.isDesiredAlive()) {
-        ended |= TaskEnds.endedByItself(task);
+        ended |= TaskEnds.keepsResult(task);
       } else if (runs(view, service, task)) {
         running++;
         steadyAt = latest(steadyAt, steadyAt(view, task, steady));
@@ -106,7 +106,7 @@ public record TaskTally(
       if (newest.isDesiredAlive()) {
         proven = latest(proven, stableAt(view, service, tasks, steady));
       } else if (newest.desiredState() == TaskState.SHUTDOWN
-          && TaskEnds.endedByItself(newest)
+          && TaskEnds.keepsResult(newest)
           && isWanted(view, eligibility, service, slot)) {
         if (isDone(service, newest) && !OutdatedTasks.isOutdated(view, service, newest)) {
           done++;
@@ -169,7 +169,7 @@ public record TaskTally(
     Task task = index < 0 ? null : slot.get(index);
     return task != null
         && task.state() != TaskState.REJECTED
-        && TaskEnds.endedByItself(task)
+        && TaskEnds.keepsResult(task)
         && !OutdatedTasks.isOutdated(view, service, task);
   }
 

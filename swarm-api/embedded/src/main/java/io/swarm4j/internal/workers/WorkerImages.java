@@ -221,7 +221,7 @@ public final class WorkerImages {
         task().onStop(() -> letFinish(own));
         if (isHeld()) {
           String result = code.apply(this);
-          if (!stopObserved) {
+          if (!stopObserved && !(task() instanceof StopState state && state.isStopObserved())) {
             finishWith(Objects.requireNonNullElse(result, ""));
           }
         }

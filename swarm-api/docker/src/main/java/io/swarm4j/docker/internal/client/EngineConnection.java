@@ -21,9 +21,11 @@ import com.github.dockerjava.transport.DockerHttpClient.Response;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.model.UnavailableException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -151,6 +153,19 @@ public final class EngineConnection implements AutoCloseable {
    */
   void ping() {
     versions.ping();
+  }
+
+  /** Checks that the engine accepts and answers a new connection. This method blocks. */
+  public void pingOnNewConnection() throws IOException {
+    try (RawConnection fresh = RawConnection.open(address())) {
+      fresh
+          .out()
+          .write("GET /_ping HTTP/1.0\r\nHost: docker\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      fresh.out().flush();
+      if (fresh.in().read() < 0) {
+        throw new EOFException("the engine has closed the connection");
+      }
+    }
   }
 
   /** Returns whether the engine is Podman, reached through its Docker-compatible socket. */

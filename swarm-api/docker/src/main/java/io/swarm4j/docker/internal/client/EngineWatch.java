@@ -168,6 +168,7 @@ public final class EngineWatch implements AutoCloseable {
             "start",
             "kill",
             "die",
+            "stop",
             "health_status",
             "pause",
             "unpause",

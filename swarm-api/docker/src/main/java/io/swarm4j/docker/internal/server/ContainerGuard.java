@@ -15,6 +15,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.FormerTexts;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -77,15 +78,13 @@ final class ContainerGuard {
 
   /** Begins to guard a container from a previous run of the node. */
   synchronized void adopted(InspectContainerResponse found) {
+    Optional<ContainerNote> stored = server.files().note(task, found.getId(), labels(found));
     if (!EngineContainers.runs(found)) {
-      note = ContainerNote.of(found);
+      ContainerNote current = ContainerNote.of(found);
+      note = stored.filter(ContainerNote::stopping).isPresent() ? current.beforeSignal() : current;
       return;
     }
-    save(
-        server
-            .files()
-            .note(task, found.getId(), labels(found))
-            .orElseGet(() -> ContainerNote.of(found)));
+    save(stored.orElseGet(() -> ContainerNote.of(found)));
     if (server.owned().hasDeadSocket(found)) {
       defect.complete("the container mounts the API socket of the node's previous process");
     }
@@ -108,6 +107,27 @@ final class ContainerGuard {
   /** Checks whether any process of the node has sent the stop signal. */
   synchronized boolean wasSignalled() {
     return note != null && note.signalled();
+  }
+
+  /** Checks whether any process of the node has begun to stop the container. */
+  synchronized boolean isStopping() {
+    return note != null && note.stopping();
+  }
+
+  /**
+   * Notes a stop before its signal, so that the node's next process knows why the container exits.
+   */
+  synchronized void stopping() {
+    if (note != null && !note.stopping()) {
+      save(note.beforeSignal());
+    }
+  }
+
+  /** Writes the note of a stopped container again, after the task's files have been deleted. */
+  synchronized void keepStop() {
+    if (note != null && note.stopping()) {
+      server.files().save(task, note);
+    }
   }
 
   synchronized void signalled() {

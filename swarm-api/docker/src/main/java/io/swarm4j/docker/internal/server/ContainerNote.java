@@ -20,9 +20,15 @@ import java.util.TreeMap;
  * @param startedAt the time of the container's start, as the engine has written it
  * @param endpoints the address and id of each endpoint at the start, by the name of its network
  * @param signalled whether the container has received its stop signal
+ * @param stopping whether the node has begun to stop the container, which it notes before the
+ *     signal
  */
 record ContainerNote(
-    String container, String startedAt, Map<String, String> endpoints, boolean signalled) {
+    String container,
+    String startedAt,
+    Map<String, String> endpoints,
+    boolean signalled,
+    boolean stopping) {
   private static final String NETWORK = "network.";
 
   static ContainerNote of(InspectContainerResponse found) {
@@ -33,7 +39,7 @@ record ContainerNote(
       endpoints.putIfAbsent(first, "");
     }
     return new ContainerNote(
-        found.getId(), String.valueOf(found.getState().getStartedAt()), endpoints, false);
+        found.getId(), String.valueOf(found.getState().getStartedAt()), endpoints, false, false);
   }
 
   private static Map<String, String> endpointsOf(InspectContainerResponse found) {
@@ -50,7 +56,11 @@ record ContainerNote(
   }
 
   ContainerNote afterSignal() {
-    return new ContainerNote(container, startedAt, endpoints, true);
+    return new ContainerNote(container, startedAt, endpoints, true, true);
+  }
+
+  ContainerNote beforeSignal() {
+    return new ContainerNote(container, startedAt, endpoints, signalled, true);
   }
 
   boolean isRestarted(InspectContainerResponse found) {
@@ -82,6 +92,8 @@ record ContainerNote(
                 + startedAt
                 + "\nsignalled="
                 + signalled
+                + "\nstopping="
+                + stopping
                 + "\n");
     endpoints.forEach(
         (network, endpoint) -> text.append(NETWORK + network + "=" + endpoint + "\n"));
@@ -101,6 +113,7 @@ record ContainerNote(
         values.getProperty("container", ""),
         values.getProperty("startedAt", ""),
         endpoints,
-        Boolean.parseBoolean(values.getProperty("signalled")));
+        Boolean.parseBoolean(values.getProperty("signalled")),
+        Boolean.parseBoolean(values.getProperty("stopping", values.getProperty("signalled"))));
   }
 }

@@ -13,6 +13,7 @@ import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.EndFacts;
 import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.LastingContainer;
 import io.swarm4j.agent.internal.LeaseGuard;
@@ -34,6 +35,7 @@ import io.swarm4j.docker.internal.container.EngineTask;
 import io.swarm4j.docker.internal.server.ContainerLifecycle.Ending;
 import io.swarm4j.docker.internal.server.ContainerLifecycle.Progress;
 import io.swarm4j.model.ContainerHostName;
+import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
@@ -97,6 +99,7 @@ final class DockerContainer extends EngineTask
   private final @Nullable TaskContext context;
   private final AtomicInteger pendingInspections = new AtomicInteger();
   private final EngineHealth health = new EngineHealth();
+  private final StopWitness witness = new StopWitness(tools.engine());
 
   /** Whether only the engine can report the task's end, because it must unmount a disk first. */
   private volatile boolean awaitsUnmount;
@@ -113,11 +116,10 @@ final class DockerContainer extends EngineTask
   /** The inspection at the adoption, or null for a container that this process has created. */
   private final @Nullable InspectContainerResponse adopted;
 
-  private volatile boolean hasDied;
+  private volatile EndFacts endFacts = EndFacts.NONE;
   private volatile boolean killed;
   private volatile boolean mayBeRestarting;
   private volatile boolean endRecorded;
-  private volatile boolean signalledByOther;
   private volatile RestartCondition restarts = RestartCondition.ANY;
   private volatile Details details = Details.UNKNOWN;
 
@@ -270,9 +272,24 @@ final class DockerContainer extends EngineTask
         () -> {
           if (deletesFiles) {
             server.cleanup().ended(task());
+            keepStopUntilRecorded();
           }
           hasEnded(exit);
         });
+  }
+
+  /** Leaves a note for the node's next process, which could take the exit for the task's result. */
+  private void keepStopUntilRecorded() {
+    synchronized (witness) {
+      if (!endRecorded) {
+        guard.keepStop();
+      }
+    }
+  }
+
+  @Override
+  public EndFacts endFacts() {
+    return endFacts;
   }
 
   /** Ends the task without the engine, because the kernel shows that its processes are gone. */
@@ -544,7 +561,6 @@ final class DockerContainer extends EngineTask
       }
     }
     Ip address = tools.onEngine().address(found);
-    String wanted = context == null ? null : context.service().task().container().stopSignal();
     Integer pid = found.getState().getPid();
     boolean ownStack = !"host".equals(found.getHostConfig().getNetworkMode());
     ContainerMeter meter =
@@ -564,7 +580,7 @@ final class DockerContainer extends EngineTask
             Boolean.TRUE.equals(found.getConfig().getTty()),
             Boolean.TRUE.equals(found.getConfig().getStdinOpen()),
             EngineContainers.isExclusive(found),
-            wanted == null ? stopSignal(found) : wanted,
+            stopSignalOf(found),
             meter);
     RoutesToContainers routes = server.networks().routes();
     boolean attached = context == null || onOverlay || (routes != null && routes.servesBalancer());
@@ -576,6 +592,19 @@ final class DockerContainer extends EngineTask
             attached ? null : address)
         .withLocalVolumes(fence.localVolumes(found))
         .withImageVolumes(DeclaredVolumes.belowMounts(found));
+  }
+
+  private String stopSignalOf(InspectContainerResponse found) {
+    String wanted = context == null ? null : context.service().task().container().stopSignal();
+    return wanted == null ? stopSignal(found) : wanted;
+  }
+
+  /** Returns the grace period of a container, for which docker-java has no field. */
+  private static Duration stopTimeout(InspectContainerResponse found) {
+    return found.getRawValues().get("Config") instanceof Map<?, ?> config
+            && config.get("StopTimeout") instanceof Number seconds
+        ? Duration.ofSeconds(seconds.longValue())
+        : ContainerSpec.DEFAULT_STOP_GRACE;
   }
 
   @Override
@@ -646,7 +675,19 @@ final class DockerContainer extends EngineTask
 
   @Override
   public void endRecorded() {
-    endRecorded = true;
+    if (!endRecorded) {
+      endRecorded = true;
+      tools
+          .work()
+          .execute(
+              () -> {
+                synchronized (witness) {
+                  if (lifecycle.hasEnded() && guard.isStopping()) {
+                    server.files().delete(task());
+                  }
+                }
+              });
+    }
   }
 
   private void send(String signal) {
@@ -659,6 +700,7 @@ final class DockerContainer extends EngineTask
               Optional.ofNullable(details.meter())
                   .flatMap(ContainerMeter::fromFiles)
                   .ifPresent(lastUsage::note);
+              guard.stopping();
               tools.onEngine().kill(containerId(), signal);
               guard.signalled();
               return true;
@@ -725,11 +767,14 @@ final class DockerContainer extends EngineTask
       case "destroy" -> gone(which);
       case "die" -> died(EngineWatch.exitCode(event));
       case "kill" -> {
-        signalledByOther = isWanted();
+        if (isWanted()) {
+          witness.signalled(event);
+        }
         mayBeRestarting = isWanted() && !isAlwaysRestarted();
       }
+      case "stop" -> witness.stopped();
       case "start" -> {
-        if (hasDied || lifecycle.hasEnded()) { // Otherwise this runtime has started it.
+        if (witness.sawExit() || lifecycle.hasEnded()) { // Otherwise this runtime has started it.
           poll();
         }
       }
@@ -760,7 +805,7 @@ final class DockerContainer extends EngineTask
    * @param code the exit code, or null if the event did not include it
    */
   private void died(@Nullable Integer code) {
-    hasDied = true;
+    witness.exited();
     Ending ending = lifecycle.ending();
     boolean expected = ending == Ending.SIGNALLED || ending == Ending.EXITED;
     if (code == null || code == KILLED || details.exclusive() || !expected) {
@@ -808,6 +853,9 @@ final class DockerContainer extends EngineTask
   }
 
   private boolean checkNow() {
+    if (isWanted()) {
+      witness.requireEngine();
+    }
     poll(tools.onEngine().inspect(containerId()));
     return true;
   }
@@ -833,7 +881,12 @@ final class DockerContainer extends EngineTask
         return;
       }
       Exit exit = exitOf(found);
+      EndFacts facts =
+          guard.isStopping() || !isWanted()
+              ? new EndFacts(EndFacts.Stop.BY_NODE, false, 0)
+              : witness.facts(found, exit.code(), stopSignalOf(found), stopTimeout(found));
       if (lifecycle.exit()) {
+        endFacts = facts;
         ended(exit, !mayBeStartedAgain(exit));
       }
     } else if (state.getHealth() != null
@@ -856,7 +909,8 @@ final class DockerContainer extends EngineTask
    * stay until the container is removed, because {@code docker start} would fail without them.
    */
   private boolean mayBeStartedAgain(Exit exit) {
-    return signalledByOther
+    return witness.sawSignal()
+        && endFacts.stop() != EndFacts.Stop.BY_ENGINE
         && (restarts == RestartCondition.NONE
             || (restarts == RestartCondition.ON_FAILURE && exit.code() == 0));
   }

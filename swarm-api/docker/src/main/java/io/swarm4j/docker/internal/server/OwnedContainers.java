@@ -276,6 +276,7 @@ public final class OwnedContainers {
   private Map<String, String> labels(TaskContext task) {
     Map<String, String> labels = ContainerLabels.of(owner, task);
     labels.putAll(moreLabels);
+    labels.putAll(EngineRestarts.labels(engine));
     return labels;
   }
 

@@ -1,0 +1,26 @@
+package io.swarm4j.agent.internal;
+
+/**
+ * What a runtime knows about the circumstances of a program's exit. The runtime reports only what
+ * it has seen or can prove, and the agent decides the cause.
+ *
+ * @param stop who has stopped the program, as far as the node has seen
+ * @param restartedUnseen whether the exit was not seen, and the engine or machine has provably
+ *     restarted since the program last ran
+ * @param stopSignal the number of the program's stop signal
+ */
+public record EndFacts(Stop stop, boolean restartedUnseen, int stopSignal) {
+  /** The facts about a program that nobody is known to have disturbed. */
+  public static final EndFacts NONE = new EndFacts(Stop.NONE, false, 0);
+
+  /** The sender of a signal that has ended a program. */
+  public enum Stop {
+    NONE,
+    /** This node, possibly in an earlier process. */
+    BY_NODE,
+    /** Another client of an engine that keeps running. */
+    BY_CLIENT,
+    /** The engine, because it shuts down. */
+    BY_ENGINE
+  }
+}
