@@ -26,4 +26,14 @@ interface Application {
    * @throws Violation if a promise is broken
    */
   void check(String output, Setup setup) throws IOException, InterruptedException;
+
+  /** Describes the confirmed work that is not finished yet, or returns an empty string. */
+  default String openWork() throws IOException, InterruptedException {
+    return "";
+  }
+
+  /** Returns how often the application has repeated work. */
+  default long repetitions() throws IOException, InterruptedException {
+    return 0;
+  }
 }

@@ -36,7 +36,7 @@ record ContainerRun(Path examples, List<Event> events, @Nullable String release)
     Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
     try (Machine machine = new Machine(examples, home)) {
       machine.install();
-      Application application = new Tutorial(new Programs(examples, machine));
+      Application application = new Tutorial(new Programs(examples, machine), machine);
       try (Witness witness = new Witness(machine, application.databaseFilter())) {
         String first = release == null && seed % 2 == 1 ? FORMER_RELEASE : release;
         new Sequence(machine, application, witness, random).run(order, first, release, report);

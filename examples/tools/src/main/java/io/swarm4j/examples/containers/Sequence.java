@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class Sequence {
   private static final Duration START_LIMIT = Duration.ofSeconds(120);
   private static final long POLL_MILLIS = 100;
+
+  /** The time that a node gets to store a stop that it has seen. */
+  private static final long REPORT_MILLIS = 3000;
+
+  private static final String ALL = "$(docker ps -q)";
+  private static final String SERVICES = "--filter 'name=(^|[/_-])(db|postgres|web)[.-]'";
   private static final Pattern REMEDY = Pattern.compile(" waits.*docker stop ([\\w.-]*\\w)");
 
   private final Machine machine;
@@ -37,6 +43,7 @@ final class Sequence {
   private @Nullable Launch launch;
   private int launches;
   private int versions;
+  private int disturbances;
 
   /** Whether the current event gives the application a reason to replace its database's server. */
   private boolean disturbsDatabase;
@@ -71,6 +78,23 @@ final class Sequence {
     for (Event event : events) {
       play(event, report);
     }
+    finishWork();
+    if (application.repetitions() > disturbances) {
+      throw new Violation(
+          disturbances
+              + " disturbances have caused "
+              + application.repetitions()
+              + " repetitions of work");
+    }
+  }
+
+  /** Waits for the work that the swarm has confirmed, before the sequence gives that swarm up. */
+  private void finishWork() throws IOException, InterruptedException {
+    try {
+      await("", () -> application.openWork().isEmpty());
+    } catch (Violation unfinished) {
+      throw new Violation(application.openWork() + " were never finished");
+    }
   }
 
   private void play(Event event, Consumer<String> report) throws IOException, InterruptedException {
@@ -79,6 +103,7 @@ final class Sequence {
     long begun = System.nanoTime();
     try {
       cause(event);
+      disturbances += disturbsDatabase ? 1 : 0;
       start();
       if (!disturbsDatabase && !witness.servers().equals(before)) {
         throw new Violation("the database's container was replaced without a reason");
@@ -119,11 +144,13 @@ final class Sequence {
         setup.database = setup.database.equals("db") ? "postgres" : "db";
       }
       case OTHER_FOLDER -> {
+        finishWork();
         endAnyhow();
         disturbsDatabase = true;
         setup.folder = setup.folder.equals("terminal") ? "ide" : "terminal";
       }
       case DELETED_DATA -> {
+        finishWork();
         endAnyhow();
         disturbsDatabase = true;
         machine.run("rm -rf " + setup.directory() + "/data");
@@ -133,13 +160,10 @@ final class Sequence {
         setup.privateTmp = !setup.privateTmp;
       }
       case DOCKER_STOP ->
-          disturb(
-              "docker stop "
-                  + (random.nextBoolean() ? "$(docker ps -q)" : witness.servers().get(0)));
+          disturb("docker stop " + (random.nextBoolean() ? ALL : witness.servers().get(0)));
       case PRUNE -> {
         boolean stops = random.nextBoolean();
-        disturb(
-            (stops ? "docker stop $(docker ps -q); " : "") + "docker system prune -f --volumes");
+        disturb((stops ? "docker stop " + ALL + "; " : "") + "docker system prune -f --volumes");
         disturbsDatabase = stops;
       }
     }
@@ -178,8 +202,7 @@ final class Sequence {
   private void endDuringUpdate(String signal) throws IOException, InterruptedException {
     endBySignal();
     changeVersion();
-    String listing =
-        "docker ps -aq --filter ancestor=localhost/shop/postgres --filter ancestor=localhost/shop/adminer";
+    String listing = "docker ps -aq " + SERVICES;
     List<String> before = machine.run(listing).lines().toList();
     launch();
     await(
@@ -204,9 +227,11 @@ final class Sequence {
       endBySignal();
     }
     story.add(line);
-    machine.run(line);
+    // A stop that no node sees cannot be told from the end of a job's work, so it spares the jobs.
+    machine.run(endsFirst ? line.replace(ALL, "$(docker ps -q " + SERVICES + ")") : line);
     if (!endsFirst) {
-      pause(3000);
+      Thread.sleep(REPORT_MILLIS);
+      pause(2000);
       endBySignal();
     }
   }

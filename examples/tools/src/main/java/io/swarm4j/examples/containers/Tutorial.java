@@ -2,17 +2,23 @@ package io.swarm4j.examples.containers;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The program of {@code docs/running-containers.md}, changed only in the name of its database. */
+/**
+ * The program of {@code docs/running-containers.md}, with a {@link Backlog} and a chosen name for
+ * its database.
+ */
 final class Tutorial implements Application {
   private static final Pattern START = Pattern.compile("(?m)^start number (\\d+)$");
 
   private final Programs programs;
+  private final Backlog backlog;
   private int starts;
 
-  Tutorial(Programs programs) {
+  Tutorial(Programs programs, Machine machine) {
+    this.backlog = new Backlog(machine);
     this.programs = programs;
   }
 
@@ -30,7 +36,7 @@ final class Tutorial implements Application {
     List<String> command =
         programs.command(
             "Shop",
-            source,
+            Backlog.addTo(source),
             setup.release,
             "-Ddb.image=" + setup.databaseImage,
             "-Dweb.image=" + setup.webImage);
@@ -51,5 +57,17 @@ final class Tutorial implements Application {
       throw new Violation("the program counts start " + number + " after start " + starts);
     }
     starts = number;
+    backlog.note(output);
+  }
+
+  @Override
+  public String openWork() throws IOException, InterruptedException {
+    Set<String> open = backlog.unfinished();
+    return open.isEmpty() ? "" : "the requests " + open;
+  }
+
+  @Override
+  public long repetitions() throws IOException, InterruptedException {
+    return backlog.repetitions();
   }
 }
