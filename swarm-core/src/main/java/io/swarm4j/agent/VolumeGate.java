@@ -92,13 +92,8 @@ final class VolumeGate {
 
   /** Enters the volumes of a task that has started in the ledger. */
   void started() {
-    VolumeInventory inventory = agent.volumes();
     needs.volumes().forEach(need -> ledger().started(key(need), slot(), run.id(), need.writes()));
-    if (needs.volumes().stream()
-        .map(this::key)
-        .anyMatch(volume -> !ledger().expects(volume) || !inventory.holds(volume))) {
-      var unused = inventory.list();
-    }
+    agent.volumes().started(needs.volumes().stream().map(this::key).toList());
   }
 
   private void await(boolean withExistence, Runnable next) {

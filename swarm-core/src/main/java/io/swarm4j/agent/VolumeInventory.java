@@ -45,6 +45,10 @@ final class VolumeInventory {
   private final Runtime runtime;
   private final Loop loop;
   private final VolumeLedger ledger;
+
+  /** The volumes on which tasks have started before the ledger had noted them. */
+  private final Set<Volumes.Held> startedOn = new HashSet<>();
+
   private @Nullable List<Volumes.Held> latest;
   private @Nullable List<Volumes.Held> sent;
   private @Nullable List<Volumes.Held> confirmed;
@@ -87,6 +91,14 @@ final class VolumeInventory {
     return ledger;
   }
 
+  /** Lists the volumes after a task has started, unless all of the task's volumes are noted. */
+  void started(List<Volumes.Held> volumes) {
+    volumes.stream().filter(volume -> !ledger.expects(volume)).forEach(startedOn::add);
+    if (volumes.stream().anyMatch(volume -> !ledger.expects(volume) || !holds(volume))) {
+      var unused = list();
+    }
+  }
+
   /** Checks whether the latest successful listing has a volume. */
   boolean holds(Volumes.Held volume) {
     return held != null && held.contains(volume);
@@ -100,7 +112,10 @@ final class VolumeInventory {
    */
   void receive(VolumeManifest manifest, boolean startsTasks) {
     ledger.receive(manifest);
-    if (!manifest.probes().isEmpty() || (!startsTasks && ledger.hasUnseen())) {
+    // A new task may wait for long, so the volume of a task that has started is noted without it.
+    startedOn.removeIf(ledger::expects);
+    if (!manifest.probes().isEmpty()
+        || ledger.hasUnseen(volume -> !startsTasks || startedOn.contains(volume))) {
       var unused = list();
     }
   }
@@ -144,6 +159,7 @@ final class VolumeInventory {
 
   private void listed(List<Volumes.Held> volumes, List<VolumeManifest.Probe> probes) {
     held = new HashSet<>(volumes);
+    startedOn.retainAll(held);
     answers =
         probes.stream()
             .map(probe -> new VolumeReport.Answer(probe, holds(probe.volume())))

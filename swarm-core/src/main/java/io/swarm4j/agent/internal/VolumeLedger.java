@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -148,9 +149,10 @@ public final class VolumeLedger implements AutoCloseable {
     return entry != null && entry.facts().isRequired();
   }
 
-  /** Checks whether the manifest has a volume that the runtime has never listed. */
-  public synchronized boolean hasUnseen() {
-    return entries.values().stream().anyMatch(entry -> noteOf(entry) == null);
+  /** Checks whether the manifest has a matching volume that the node has yet to note. */
+  public synchronized boolean hasUnseen(Predicate<Held> test) {
+    return entries.values().stream()
+        .anyMatch(entry -> noteOf(entry) == null && test.test(entry.volume()));
   }
 
   /** Returns the consumer for the result of a listing that begins now. */
