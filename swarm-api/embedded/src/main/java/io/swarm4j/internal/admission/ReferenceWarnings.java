@@ -15,7 +15,6 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
-import io.swarm4j.volume.internal.ConcurrentVolumeWriters;
 import io.swarm4j.volume.internal.VolumeNeighbors;
 import io.swarm4j.volume.internal.WriterWarnings;
 import java.util.ArrayList;

@@ -1,9 +1,10 @@
-package io.swarm4j.volume.internal;
+package io.swarm4j.internal.admission;
 
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.internal.FenceLabels;
+import io.swarm4j.volume.internal.SharedStorage;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
