@@ -48,7 +48,9 @@ public interface SwarmVolumes {
   /**
    * Makes the swarm forget a volume and the node that stores it. The replicas that used the volume
    * can then start on any node with an empty volume. Tasks that are waiting for the volume's node
-   * stop waiting.
+   * stop waiting. If another copy has diverged from the volume, those replicas move to that copy
+   * instead, and a task that requires its data waits until you {@linkplain #accept accept} or
+   * release it.
    *
    * <p>The data stays on the node. Use {@link #delete} to delete the data as well.
    *

@@ -4,6 +4,7 @@ import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.Volumes.Held;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -13,6 +14,8 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +41,8 @@ import java.util.stream.Stream;
  * writer's lowest or last slot.
  *
  * <p>This class knows only the disks, the tasks and what users have asked for. It reads none of the
- * swarm's records of volumes. {@link LastingWaits} and {@link ExpectedReports} build on it.
+ * swarm's records of volumes. {@link LastingWaits} and {@link ExpectedReports} build on it, and
+ * {@link KnownLimits} says what they excuse.
  */
 final class ConfirmedRows {
   static final String POLICY = "swarm4j.moves.local-data";
@@ -61,7 +65,11 @@ final class ConfirmedRows {
   }
 
   /** A confirmed row, with the machine on which users expect it. */
-  record Row(int id, String volume, int slot, String machine) {}
+  record Row(int id, String volume, int slot, String machine) {
+    Copy copy() {
+      return new Copy(volume, machine);
+    }
+  }
 
   /**
    * One volume of a task.
@@ -75,7 +83,11 @@ final class ConfirmedRows {
   }
 
   /** A copy for which a task has been assigned to a machine. */
-  record Use(Access access, String machine) {}
+  record Use(Access access, String machine) {
+    Copy copy() {
+      return new Copy(access.volume, machine);
+    }
+  }
 
   /** A volume on one machine. */
   record Copy(String volume, String machine) {}
@@ -93,6 +105,7 @@ final class ConfirmedRows {
   /** The rows that a writer has left on another machine. */
   final List<Row> abandoned = new ArrayList<>();
 
+  final KnownLimits limits;
   final SimulatedSwarm sim;
   final Swarm scope;
   private final ScopeId scopeId;
@@ -114,8 +127,19 @@ final class ConfirmedRows {
   ConfirmedRows(SimulatedSwarm sim, Swarm scope) {
     this.sim = sim;
     this.scope = scope;
+    limits = new KnownLimits(this, sim.cluster());
     scopeId = scope.scope().isEmpty() ? null : sim.swarm().scopes().get(scope.scope()).id();
     sim.cluster().supervision().onStart(this::starting);
+    sim.cluster().supervision().onCommit(this::committed);
+  }
+
+  /** Notes the nodes that are unavailable only between two observations. */
+  private void committed(Commit commit) {
+    for (Change change : commit.changes()) {
+      if (change.before() instanceof Node node && !node.isSchedulable()) {
+        lastUnavailable.put(node.hostname(), sim.elapsed());
+      }
+    }
   }
 
   View view() {
@@ -171,9 +195,14 @@ final class ConfirmedRows {
     boolean open =
         access.follows()
             && !lastSlots.containsKey(access.volume)
-            && rows.stream()
-                    .filter(row -> row.volume.equals(access.volume))
-                    .map(Row::slot)
+            && Stream.concat(
+                        rows.stream()
+                            .filter(row -> row.volume.equals(access.volume))
+                            .map(Row::slot),
+                        uses.stream()
+                            .map(Use::access)
+                            .filter(its -> !its.follows() && its.volume.equals(access.volume))
+                            .map(Access::slot))
                     .distinct()
                     .count()
                 > 1;
@@ -220,18 +249,31 @@ final class ConfirmedRows {
       if (access.job && access.writable && lacking.isEmpty()) {
         ownedByJobs.add(new Use(access, machine));
       }
+      boolean overlooked = lacking.stream().allMatch(row -> limits.mayOverlook(row, machine));
       if (!lacking.isEmpty()
+          && !overlooked
           && !isOwnedByJob(access, machine)
           && !(access.follows() && awaitsWriter(access.volume, machine))) {
-        startedWithout(task, access, found.isEmpty(), what);
+        startedWithout(task, access, machine, what);
       }
       if (!access.follows()) {
+        boolean requires = requires(task.context().task());
         abandoned.removeIf(row -> row.volume.equals(access.volume) && row.machine.equals(machine));
-        lacking.stream().filter(this::exists).limit(1).forEach(abandoned::add);
-        rows.removeAll(lacking);
         if (!lacking.isEmpty()) {
+          forgetSharedCopies(access.volume);
           lastUnavailable.put(machine, sim.elapsed()); // Followers were placed before this move.
         }
+        lacking.stream().filter(this::exists).limit(1).forEach(abandoned::add);
+        if (!requires && limits.lateNodes.hasRestored()) {
+          forgetSharedCopies(access.volume);
+        }
+        rows.removeAll(lacking);
+        // A job keeps a copy once it has shared that copy with the writer.
+        uses.stream()
+            .filter(use -> use.access.job && use.access.writable)
+            .filter(use -> use.copy().equals(new Copy(access.volume, machine)))
+            .forEach(ownedByJobs::add);
+        limits.writerStarted(new Use(access, machine), requires, lacking, overlooked);
         rows.replaceAll(
             row -> expected.contains(row) ? new Row(row.id, row.volume, row.slot, machine) : row);
         // Each simulated writer stops within its grace period, so only a kill makes it fail.
@@ -248,6 +290,16 @@ final class ConfirmedRows {
         found(Flaw.SECOND_WRITER, what);
       }
     }
+  }
+
+  /** Checks whether a task now writes the rows of a slot. */
+  boolean isWritten(String volume, int slot) {
+    return sim.cluster().machines().stream()
+        .flatMap(machine -> running(machine).stream())
+        .filter(this::serves)
+        .flatMap(task -> accesses(task).stream())
+        .anyMatch(
+            access -> !access.follows() && access.volume.equals(volume) && access.slot == slot);
   }
 
   /**
@@ -268,18 +320,24 @@ final class ConfirmedRows {
                     .anyMatch(volume::equals));
   }
 
-  private void startedWithout(SimulatedContainer task, Access access, boolean empty, String what) {
+  private void startedWithout(SimulatedContainer task, Access access, String machine, String what) {
     boolean requires = requires(task.context().task());
     if (!access.follows()) {
       if (requires) {
-        found(empty ? Flaw.EMPTY_VOLUME : Flaw.OUTDATED_COPY, what);
+        found(
+            content(machine, access.volume).isEmpty() ? Flaw.EMPTY_VOLUME : Flaw.OUTDATED_COPY,
+            what);
       }
       losses.add(task);
-    } else if (requires && isBound(task, access)) {
+    } else if (requires
+        && isBound(task, access)
+        && !limits.mayStayApart(task.task(), new Copy(access.volume, machine))) {
       found(Flaw.BACKUP_WITHOUT_DATA, what);
     } else if (couldHaveJoinedItsRows(task, access)) {
       found(Flaw.NEEDLESSLY_APART, what);
-    } else if (isBound(task, access)) {
+    } else if (isBound(task, access)
+        && !limits.mayNotReport(
+            task.task(), requires, new Copy(access.volume, machine), expected(access).get(0))) {
       losses.add(task);
     }
   }
@@ -305,6 +363,8 @@ final class ConfirmedRows {
     String home = expected(access).get(0).machine;
     Duration unavailable = lastUnavailable.getOrDefault(home, Duration.ZERO);
     return isAvailable(home)
+        && ownedByJobs.stream().noneMatch(use -> use.access.equals(access))
+        && !limits.mayNotFollow(task.task(), access, new Copy(access.volume, home))
         && !lost.contains(new Copy(access.volume, home))
         && sim.elapsed().minus(unavailable).toSeconds() > 30
         && expected(access).stream().allMatch(this::exists)
@@ -331,9 +391,18 @@ final class ConfirmedRows {
       return !first.serviceId().equals(second.serviceId()) || first.slot().equals(second.slot());
     }
     Service service = view().service(second.serviceId());
+    if (service != null && isOvertaken(first, service)) {
+      return false;
+    }
     return service == null
         || service.isRemoved()
         || service.spec().mode().equals(new ServiceMode.Replicated(0));
+  }
+
+  /** Checks whether a service has changed while the start of an older task was under way. */
+  private boolean isOvertaken(Task task, Service service) {
+    return task.generation() < service.meta().version()
+        && Duration.between(service.meta().updatedAt(), sim.cluster().time().now()).toMillis() < 10;
   }
 
   /** Notes the slots of the writers and the assignments of tasks. Call it after each operation. */
@@ -357,9 +426,13 @@ final class ConfirmedRows {
       String main = written.get(written.size() - 1);
       SortedSet<Integer> before = lastSlots.getOrDefault(main, slots);
       if (!withSlots.contains(service.id())
+          && !limits.mayResumeElsewhere(written)
           && !before.containsAll(slots)
           && before.stream().anyMatch(slot -> !slots.contains(slot) && hasRows(main, slot))) {
         found(Flaw.OUTDATED_SLOT, service.name() + " has " + slots + " after " + before);
+      }
+      if (!before.equals(slots)) {
+        limits.slotsChanged();
       }
       lastSlots.values().removeIf(others -> others == before);
       written.forEach(source -> lastSlots.put(source, slots));
@@ -380,6 +453,10 @@ final class ConfirmedRows {
         }
       }
     }
+    limits.observe(rows);
+    uses.stream()
+        .filter(use -> content(use.machine, use.access.volume) != null)
+        .forEach(use -> created.add(use.copy()));
     for (Copy copy : created) {
       if (content(copy.machine, copy.volume) == null) {
         lost.add(copy);
@@ -401,7 +478,9 @@ final class ConfirmedRows {
     for (String machine : sim.cluster().machines()) {
       for (SimulatedContainer task : running(machine)) {
         for (Access access : accesses(task)) {
-          if (!access.follows() && serves(task)) {
+          if (!access.follows()
+              && serves(task)
+              && !limits.isUnknownToLeader(view().task(task.task()))) {
             content(machine, access.volume).add(++lastRow);
             rows.add(new Row(lastRow, access.volume, access.slot, machine));
           }
@@ -420,10 +499,21 @@ final class ConfirmedRows {
     rows.removeIf(row -> row.volume.equals(volume) && row.machine.equals(machine));
     abandoned.removeIf(row -> row.volume.equals(volume) && row.machine.equals(machine));
     uses.removeIf(use -> use.access.volume.equals(volume) && use.machine.equals(machine));
+    // A job that had started away from the released data now keeps its copy.
+    uses.stream()
+        .filter(use -> use.access.volume.equals(volume) && use.access.job && use.access.writable)
+        .forEach(ownedByJobs::add);
+    rows.addAll(limits.givenUp(new Copy(volume, machine)));
+    abandoned.removeAll(rows);
+    forgetSharedCopies(volume);
     accepted.remove(new Copy(volume, machine));
     lost.remove(new Copy(volume, machine));
     created.remove(new Copy(volume, machine));
     losses.clear();
+  }
+
+  private void forgetSharedCopies(String volume) {
+    abandoned.removeIf(row -> row.volume.equals(volume) && limits.isInSharedCopy(row));
   }
 
   /** Records that a user has copied a volume, and has accepted the copy. */
@@ -433,6 +523,12 @@ final class ConfirmedRows {
             row.volume.equals(volume) && row.machine.equals(from)
                 ? new Row(row.id, volume, row.slot, to)
                 : row);
+    // The user has also chosen this copy for the slots whose data another service has left in it.
+    rows.removeIf(
+        row ->
+            row.volume.equals(volume)
+                && !row.machine.equals(to)
+                && limits.isReplacedBy(new Copy(volume, from), row));
     List<Use> moving =
         uses.stream()
             .filter(use -> use.access.volume.equals(volume) && use.machine.equals(from))
@@ -443,6 +539,7 @@ final class ConfirmedRows {
         .filter(ownedByJobs::contains)
         .forEach(use -> ownedByJobs.add(new Use(use.access, to)));
     created.add(new Copy(volume, to));
+    limits.moved(new Copy(volume, from), new Copy(volume, to));
     lost.remove(new Copy(volume, to));
     accepted.remove(new Copy(volume, from));
     accepted.add(new Copy(volume, to));
@@ -451,7 +548,9 @@ final class ConfirmedRows {
 
   /** Records that a machine has a lost volume again. */
   void returned(String volume, String machine) {
-    lost.remove(new Copy(volume, machine));
+    if (!limits.mayCountAsReplaced(new Copy(volume, machine))) {
+      lost.remove(new Copy(volume, machine));
+    }
     lastUnavailable.put(machine, sim.elapsed());
   }
 
@@ -459,6 +558,11 @@ final class ConfirmedRows {
   void restored() {
     lastSlots.clear();
     abandoned.clear();
+    limits.restored();
+  }
+
+  void backedUp() {
+    limits.lateNodes.backedUp(rows);
   }
 
   /** Returns the machines on which users expect rows of a volume. */

@@ -2,26 +2,76 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs {@link DatabaseOperations} and {@link OutageOperations} with many seeds. Choose them with
- * {@code -Dswarm4j.rows.seeds=2000} and {@code -Dswarm4j.rows.first=1}. A run of one seed prints
- * its trace.
+ * Runs each {@link RowsMode} with many seeds, none of which is excluded. These system properties
+ * choose other runs:
+ *
+ * <ul>
+ *   <li>{@code swarm4j.rows.mode} selects one mode.
+ *   <li>{@code swarm4j.rows.first} is the first seed.
+ *   <li>{@code swarm4j.rows.seeds} is the number of seeds. A run of one seed prints its trace.
+ *   <li>{@code swarm4j.rows.seconds} ends each mode after that time.
+ * </ul>
  */
 @Tag("slow")
 class ConfirmedRowsTest {
+  private static final int FIRST = Integer.getInteger("swarm4j.rows.first", 1);
+  private static final int SEEDS = Integer.getInteger("swarm4j.rows.seeds", 600);
+  private static final Duration LIMIT =
+      Duration.ofSeconds(Integer.getInteger("swarm4j.rows.seconds", Integer.MAX_VALUE));
+
+  /** The number of seeds from which a sweep must show that it has reached the states it judges. */
+  private static final int REPRESENTATIVE = 50;
+
+  static Stream<RowsMode> modes() {
+    String only = System.getProperty("swarm4j.rows.mode");
+    return only == null ? Stream.of(RowsMode.values()) : Stream.of(RowsMode.valueOf(only));
+  }
+
+  @ParameterizedTest
+  @MethodSource("modes")
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  void everyTaskFindsItsConfirmedRowsAndWaitsOnlyForData(RowsMode mode) {
+    long start = System.nanoTime();
+    List<String> failures = new ArrayList<>();
+    int startsOnData = 0;
+    int judged = 0;
+    int runs = 0;
+    for (; runs < SEEDS && System.nanoTime() - start < LIMIT.toNanos(); runs++) {
+      RowsMode.Result result = mode.run(FIRST + runs, SEEDS == 1 ? 10_000 : 1);
+      if (!result.flaws().isEmpty()) {
+        failures.add(
+            "-Dswarm4j.rows.mode=%s -Dswarm4j.rows.first=%s -Dswarm4j.rows.seeds=1 finds %s"
+                .formatted(mode, FIRST + runs, result.flaws()));
+      }
+      startsOnData += result.startsOnData();
+      judged += result.hasJudgedWait() ? 1 : 0;
+      if (SEEDS == 1) {
+        result.trace().forEach(System.out::println);
+      }
+    }
+    System.out.println(
+        "%s: %s of the seeds %s to %s have failed, with %s starts on confirmed rows"
+            .formatted(mode, failures.size(), FIRST, FIRST + runs - 1, startsOnData));
+    assertThat(failures).isEmpty();
+    if (runs >= REPRESENTATIVE) {
+      assertThat(startsOnData).isGreaterThanOrEqualTo(runs);
+      assertThat(judged).isGreaterThanOrEqualTo(mode == RowsMode.OUTAGES ? 0 : runs / 2);
+    }
+  }
+
   /** These seeds restore the swarm at moments that few others reach. */
   @ParameterizedTest
   @ValueSource(ints = {399, 523, 897, 1053, 1785})
@@ -32,84 +82,22 @@ class ConfirmedRowsTest {
     }
   }
 
-  /**
-   * Adds the seeds that have found faults. Among the first 2,000, six seeds reach limits that
-   * {@code docs/volumes.md} describes, and are left out. Seeds 1263, 1690 and 1880 get a doubt from
-   * a second restore. In 724 and 825, only the doctor names the newer copy, and in 1127 a removed
-   * slot keeps data without a notice.
-   */
-  static IntStream seedsWithRestores() {
-    Set<Integer> atLimits = Set.of(724, 825, 1127, 1263, 1690, 1880);
-    return IntStream.concat(seeds(), IntStream.of(85, 808, 1985))
-        .distinct()
-        .filter(seed -> !atLimits.contains(seed));
-  }
-
-  @ParameterizedTest
-  @MethodSource("seedsWithRestores")
-  void frequentRestoresAndReleasesLoseNoRowInSilence(int seed) {
-    try (DatabaseOperations operations =
-        new DatabaseOperations(seed, 1, false).withFrequentRestores()) {
-      operations.run();
-      assertThat(operations.rows.flaws).isEmpty();
-    }
-  }
-
-  static IntStream seeds() {
-    return IntStream.rangeClosed(1, Integer.getInteger("swarm4j.rows.seeds", 20));
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void theOldestRowsSurviveScalingAndPruningAroundAnOutage(int seed) {
-    try (OutageOperations operations = new OutageOperations(seed)) {
-      assertThat(operations.run()).isEmpty();
-    }
-  }
-
-  @Test
-  @Timeout(3600)
-  void everyTaskFindsItsConfirmedRowsAndWaitsOnlyForData() {
-    int first = Integer.getInteger("swarm4j.rows.first", 1);
-    int count = Integer.getInteger("swarm4j.rows.seeds", 60);
-    Map<String, List<Integer>> seedsByFlaw = new TreeMap<>();
-    Map<LastingWaits.Cause, Integer> seedsByCause = new TreeMap<>();
-    int startsOnData = 0;
-    int judged = 0;
-    for (int seed = first; seed < first + count; seed++) {
-      try (DatabaseOperations operations =
-          new DatabaseOperations(seed, count == 1 ? 10_000 : 1, seed % 5 != 0)) {
-        List<Object> flaws = new ArrayList<>();
-        try {
-          operations.run();
-        } catch (InvariantViolation | RuntimeException failure) {
-          flaws.add(failure.toString().lines().findFirst().orElseThrow());
-        }
-        flaws.addAll(operations.rows.flaws.keySet());
-        for (Object flaw : flaws) {
-          seedsByFlaw.computeIfAbsent(flaw.toString(), any -> new ArrayList<>()).add(seed);
-        }
-        startsOnData += operations.rows.startsOnData;
-        judged += operations.waits.hasJudged ? 1 : 0;
-        operations.waits.causes.forEach(cause -> seedsByCause.merge(cause, 1, Integer::sum));
-        if (count == 1) {
-          operations.sim.trace().newest().forEach(System.out::println);
-        }
-      }
-    }
-    System.out.println(count + " seeds had " + startsOnData + " starts on confirmed rows");
-    System.out.println(judged + " seeds had a lasting wait, for these causes: " + seedsByCause);
-    assertThat(
-            seedsByFlaw.entrySet().stream()
-                .map(
-                    flaw ->
-                        flaw.getKey()
-                            + " in "
-                            + flaw.getValue().size()
-                            + " seeds, such as "
-                            + flaw.getValue().stream().limit(8).toList()))
-        .isEmpty();
-    assertThat(startsOnData).isGreaterThanOrEqualTo(count);
-    assertThat(judged).isGreaterThanOrEqualTo(count / 2);
+  /** Replays seeds that once revealed a bug. */
+  @ParameterizedTest(name = "{0}, seed {1}: {2}")
+  @CsvSource({
+    "RESTORES, 808, a withdrawn task started again beside its container",
+    "RESTORES, 825, the late report of a task's end removed the doubt about an outdated copy",
+    "RESTORES, 1263, a second restore took a newer copy for a diverged one",
+    "RESTORES, 1690, releasing an outdated copy gave up the newer one",
+    "RESTORES, 1985, the copy of a service that a restore had lost got no notice",
+    "RESTORES_WITH_NEIGHBORS, 4884, a job's claim hid that a service had left the copy",
+    "LATE_NODES, 15317, a node noted a new volume only a minute later, because another task waited",
+    "LATE_NODES, 1354, a removed service kept its claim on a copy that the data had left",
+    "LATE_NODES, 2476, a claim of the backup stayed on a copy that it had left",
+    "LATE_NODES, 4506, a copy that a late node had reported after the backup counted as released",
+    "LATE_NODES, 4723, an old manifest removed the doubt about a diverged copy"
+  })
+  void earlierFaultsStayFixed(RowsMode mode, int seed, String fault) {
+    assertThat(mode.run(seed, 1).flaws()).as(fault).isEmpty();
   }
 }

@@ -60,6 +60,7 @@ final class DatabaseOperations implements AutoCloseable {
   private final Map<String, Map<Held, Set<Integer>>> unmounted = new TreeMap<>();
   private View backup;
   private boolean restoresOften;
+  private boolean hasLateNodes;
 
   /** The volumes that a user has moved or given up since the backup. */
   private final Set<String> decided = new TreeSet<>();
@@ -104,6 +105,15 @@ final class DatabaseOperations implements AutoCloseable {
   DatabaseOperations withFrequentRestores() {
     restoresOften = true;
     return this;
+  }
+
+  /**
+   * Leaves machines off during restores, and often powers a database's machine off before its data
+   * is moved or given up. Copies then diverge.
+   */
+  DatabaseOperations withLateNodes() {
+    hasLateNodes = true;
+    return withFrequentRestores();
   }
 
   void run() {
@@ -161,6 +171,9 @@ final class DatabaseOperations implements AutoCloseable {
   private void step(int number) {
     String node = any(WORKERS);
     boolean favored = restoresOften && chance.withProbability(0.35);
+    if (hasLateNodes && chance.withProbability(0.15)) {
+      diverge(node);
+    }
     switch (favored ? any(List.of(15, 15, 16, 9)) : chance.nextInt(hasPartitions ? 20 : 18)) {
       case 0, 1 -> scale(database(), chance.nextInt(4));
       case 2, 3 -> {
@@ -186,9 +199,25 @@ final class DatabaseOperations implements AutoCloseable {
     }
     if (number == 0 || chance.withProbability(0.1)) {
       backup = cluster.view();
+      rows.backedUp();
       decided.clear();
       cluster.note("a backup is taken");
     }
+  }
+
+  /** Moves or gives up the data while its node is off, and restores without the new node. */
+  private void diverge(String to) {
+    List<String> homes = rows.machinesOf(anyDataVolume());
+    homes.forEach(home -> cluster.powerOff(home, false));
+    pass(20);
+    whileAsleep(chance.withProbability(0.7) ? () -> move(to) : this::giveUp);
+    pass(20);
+    cluster.powerOff(to, false);
+    restore();
+    homes.forEach(cluster::powerOn);
+    pass(60);
+    cluster.powerOn(to);
+    pass(15);
   }
 
   private void stepOfNeighbors() {
@@ -483,11 +512,10 @@ final class DatabaseOperations implements AutoCloseable {
     decided.add(volume.name());
   }
 
-  /**
-   * Restores the swarm with all machines on, because no swarm can know what only a dead one knows.
-   */
   private void restore() {
-    WORKERS.forEach(cluster::powerOn);
+    if (!hasLateNodes) {
+      WORKERS.forEach(cluster::powerOn);
+    }
     pass(15);
     rows.restored();
     waits.undecided.addAll(decided);

@@ -56,6 +56,9 @@ final class ExpectedReports {
     // A machine that failed right after a first start has yet to report that it has the volume.
     rows.abandoned.stream()
         .filter(row -> rows.isAvailable(row.machine()))
+        // A copy that a restore has overlooked may get its notice only while the slot writes
+        // elsewhere.
+        .filter(row -> !rows.limits.isOverlooked(row) || rows.isWritten(row.volume(), row.slot()))
         .forEach(this::checkAbandoned);
     for (String machine : rows.sim.cluster().machines()) {
       rows.running(machine).stream().filter(rows::serves).forEach(task -> check(machine, task));
@@ -78,7 +81,8 @@ final class ExpectedReports {
     for (Access access : rows.accesses(container)) {
       if (!access.writable()
           && rows.expected(access).stream()
-              .anyMatch(row -> !row.machine().equals(machine) && rows.exists(row))) {
+              .filter(row -> !row.machine().equals(machine) && rows.exists(row))
+              .anyMatch(row -> !rows.limits.maySeemCurrent(machine, row))) {
         expect(Flaw.UNREPORTED_READER, Notice.Kind.APART_FROM_DATA, service, access.volume());
       }
     }

@@ -30,6 +30,8 @@ final class LastingWaits {
   enum Cause {
     /** No machine can take any task. */
     NO_MACHINE,
+    /** A restored swarm gives a node its time to register. */
+    LATE_NODE,
     /** The task's confirmed rows or an accepted copy are unavailable. */
     DATA_UNAVAILABLE,
     /** The task's confirmed rows or accepted copies are on several machines. */
@@ -41,7 +43,11 @@ final class LastingWaits {
     /**
      * A restore has lost the decision about a volume, so the swarm cannot tell the current copy.
      */
-    DECISION_LOST_IN_RESTORE
+    DECISION_LOST_IN_RESTORE,
+    /** Several copies have been written, and a machine with one of them has missed a restore. */
+    DIVERGED_COPIES,
+    /** A user has given the task's rows up, but not an older copy that its slot number has used. */
+    LEFTOVER_COPY
   }
 
   /** The causes of the waits that have lasted. */
@@ -96,6 +102,8 @@ final class LastingWaits {
   private Cause cause(Task task) {
     if (rows.sim.cluster().machines().stream().noneMatch(rows::isAvailable)) {
       return Cause.NO_MACHINE;
+    } else if (rows.limits.lateNodes.areAwaited()) {
+      return Cause.LATE_NODE;
     } else if (!rows.requires(task)) {
       return null;
     }
@@ -125,9 +133,12 @@ final class LastingWaits {
     if (areApart(copies) || !copies.stream().allMatch(this::isAvailable)) {
       return Cause.COPY_OF_READERS;
     }
-    return accesses.stream().anyMatch(access -> undecided.contains(access.volume()))
-        ? Cause.DECISION_LOST_IN_RESTORE
-        : null;
+    if (accesses.stream().anyMatch(access -> undecided.contains(access.volume()))) {
+      return Cause.DECISION_LOST_IN_RESTORE;
+    } else if (accesses.stream().anyMatch(rows.limits::mayHaveDiverged)) {
+      return Cause.DIVERGED_COPIES;
+    }
+    return accesses.stream().anyMatch(rows.limits::hasLeftover) ? Cause.LEFTOVER_COPY : null;
   }
 
   /**

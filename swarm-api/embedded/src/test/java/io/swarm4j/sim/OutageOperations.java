@@ -26,16 +26,22 @@ final class OutageOperations implements AutoCloseable {
   private static final int LEVEL_WITHOUT_CHECKS = 9;
   private static final List<String> WORKERS = List.of("w1", "w2", "w3");
 
-  private final SimulatedSwarm sim;
+  final SimulatedSwarm sim;
+  final ConfirmedRows rows;
   private final SimulatedCluster cluster;
   private final Chance chance;
-  private final ConfirmedRows rows;
   private final List<String> violations = new ArrayList<>();
   private final Map<String, Map<Held, Set<Integer>>> unmounted = new TreeMap<>();
 
-  OutageOperations(long seed) {
+  OutageOperations(long seed, int keptTrace) {
     chance = Chance.seeded(seed);
-    sim = SimulatedSwarm.builder().seed(seed).managers(1).workers(WORKERS.size()).start();
+    sim =
+        SimulatedSwarm.builder()
+            .seed(seed)
+            .managers(1)
+            .workers(WORKERS.size())
+            .keptTrace(keptTrace)
+            .start();
     cluster = sim.cluster();
     rows = new ConfirmedRows(sim, sim.swarm());
   }

@@ -56,8 +56,8 @@ class VolumeDefectsTest extends DefectsContract {
           named("a late report moves a recovered claim back (dc1e3b5ed)", 897)
               .edit(
                   "volume.internal.VolumeClaims",
-                  "occasion == Occasion.RESUMED || task.state().isTerminal())",
-                  "occasion == Occasion.RESUMED)"));
+                  "task.state().isTerminal() || (!atHome",
+                  "(!atHome"));
 
   private static final List<PlantedDefect> IN_OUTAGES =
       List.of(
@@ -130,7 +130,7 @@ class VolumeDefectsTest extends DefectsContract {
   public static final class Outages implements DefectSearch.Checker {
     @Override
     public List<String> check(int seed, Path folder) {
-      try (OutageOperations operations = new OutageOperations(seed)) {
+      try (OutageOperations operations = new OutageOperations(seed, 1)) {
         return operations.run();
       }
     }

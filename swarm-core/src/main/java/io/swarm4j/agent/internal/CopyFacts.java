@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +86,25 @@ public record CopyFacts(
     return !claims.isEmpty()
         && claims.stream().noneMatch(this::isWriter)
         && users.values().stream().noneMatch(Use::writes);
+  }
+
+  /** Returns the doubts that remain when another slot begins to use the copy. */
+  public Map<Integer, Doubt> divergences() {
+    Map<Integer, Doubt> diverged = new TreeMap<>(doubts);
+    diverged.values().removeIf(doubt -> doubt != Doubt.DIVERGED);
+    return diverged;
+  }
+
+  /** Returns these facts without the doubt that a slot's data is outdated. */
+  public CopyFacts notOutdated(int slot) {
+    Map<Integer, Doubt> others = new TreeMap<>(doubts);
+    others.remove(slot, Doubt.OUTDATED);
+    return withDoubts(others);
+  }
+
+  /** Checks whether the node has reported that the copy is missing, or was created again. */
+  public boolean isLost() {
+    return presence == Presence.MISSING || presence == Presence.REPLACED;
   }
 
   public boolean isRequired() {

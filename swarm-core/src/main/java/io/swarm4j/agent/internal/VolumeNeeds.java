@@ -39,10 +39,15 @@ public record VolumeNeeds(boolean required, List<Need> volumes) {
 
   /** Returns the remedies for a task that waits for a decision about a volume. */
   public static String remedies(String scope, String volume) {
+    return choice(scope, volume)
+        + ", or give the data up with docker volume rm or the label swarm4j.moves.local-data=prefers";
+  }
+
+  /** Returns the advice to accept a copy, which is the only remedy that gives no data up. */
+  public static String choice(String scope, String volume) {
     return (scope.isEmpty() ? "" : "have the operator ")
         + "choose a node's copy with "
-        + acceptCommand(scope, volume, "NODE")
-        + ", or give the data up with docker volume rm or the label swarm4j.moves.local-data=prefers";
+        + acceptCommand(scope, volume, "NODE");
   }
 
   /** Returns the command that makes a node's copy the data of a volume. */

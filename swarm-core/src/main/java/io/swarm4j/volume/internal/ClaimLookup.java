@@ -146,10 +146,27 @@ final class ClaimLookup {
         : new Volume(id, Meta.NEW.in(scope), name, node.id(), node.hostname(), List.of());
   }
 
+  /** Returns a copy with further claims, and without any trace of a move without data. */
+  static Volume withAdded(Volume copy, List<Claim> claims) {
+    return copy.withClaims(
+        Stream.concat(copy.claims().stream(), claims.stream())
+            .map(claim -> new Claim(claim.service(), claim.slot(), claim.source(), null, ""))
+            .distinct()
+            .toList());
+  }
+
   /** Returns the copies on all nodes of the volume that a slot requests. */
   static List<Volume> copiesOf(State state, VolumeName name) {
     Service service = state.service(name.service());
     return service == null ? List.of() : VolumeIndex.named(state, service.scope(), name.source());
+  }
+
+  /** Returns the claims of the services that may have written to a copy, without those of jobs. */
+  static List<Claim> ofServices(State state, Volume copy) {
+    return copy.claims().stream()
+        .filter(VolumeCopies.of(state, copy)::isWriter)
+        .filter(claim -> !isOfJob(state, copy, claim))
+        .toList();
   }
 
   /** Checks whether a job has made a claim. Only a job has slot 0, which outlasts its removal. */

@@ -1,7 +1,6 @@
 package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.CopyFacts;
-import io.swarm4j.agent.internal.CopyFacts.Presence;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
@@ -141,11 +140,7 @@ public final class FollowedData {
       return null;
     }
     CopyFacts facts = VolumeCopies.of(state, writer.copy);
-    return facts.doubts().containsKey(writer.slot())
-            || facts.presence() == Presence.MISSING
-            || facts.presence() == Presence.REPLACED
-        ? null
-        : writer.copy;
+    return facts.doubts().containsKey(writer.slot()) || facts.isLost() ? null : writer.copy;
   }
 
   /** Checks whether a slot's own copy is data that does not stem from the followed writer. */

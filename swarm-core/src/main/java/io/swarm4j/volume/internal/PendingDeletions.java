@@ -3,7 +3,6 @@ package io.swarm4j.volume.internal;
 import static io.swarm4j.store.internal.Epochs.DELETIONS;
 
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
@@ -12,6 +11,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LevelRaise;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,7 @@ public final class PendingDeletions {
   public static void add(Transaction tx, NodeId node, String scope, String volume) {
     LevelRaise.require(tx, DELETIONS.level(), "deleting the data of a volume");
     if (tx.node(node) != null) {
-      String name = name(idOf(tx, scope), volume);
+      String name = name(tx, scope, volume);
       tx.put(DELETIONS.with(node).record(name, name));
     }
   }
@@ -80,16 +80,10 @@ public final class PendingDeletions {
   }
 
   static boolean isPending(State state, @Nullable NodeId node, String scope, String volume) {
-    return DELETIONS.with(String.valueOf(node)).find(state, name(idOf(state, scope), volume))
-        != null;
+    return DELETIONS.with(String.valueOf(node)).find(state, name(state, scope, volume)) != null;
   }
 
-  private static @Nullable ScopeId idOf(State state, String name) {
-    Scope scope = state.scopeNamed(name);
-    return scope == null ? null : scope.id();
-  }
-
-  private static String name(@Nullable ScopeId scope, String volume) {
-    return (scope == null ? "" : scope.toString()) + "/" + volume;
+  private static String name(State state, String scope, String volume) {
+    return Objects.toString(HeldVolumes.scopeId(state, scope), "") + "/" + volume;
   }
 }

@@ -165,12 +165,9 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
             copy ->
                 !VolumeCopies.writers(state, copy).isEmpty()
                     && DataPolicies.counts(state, copy, required));
+    Set<Integer> first = written.isEmpty() ? Set.of() : VolumeCopies.writers(state, written.get(0));
     return written.stream()
-            .allMatch(
-                copy ->
-                    !Collections.disjoint(
-                        VolumeCopies.writers(state, copy),
-                        VolumeCopies.writers(state, written.get(0))))
+            .noneMatch(copy -> Collections.disjoint(VolumeCopies.writers(state, copy), first))
         ? where(written, copy -> ClaimLookup.isOfOthers(copy, name))
         : List.of();
   }
@@ -211,20 +208,22 @@ record SlotData(List<Volume> copies, boolean claimed, int slot) {
           + " on the nodes "
           + copies.stream().map(Volume::hostname).sorted().collect(Collectors.joining(" and "))
           + " have diverged";
+    } else if (hasDiverged(state)) {
+      return DivergedCopies.describe(state, best);
     } else if (!best.home().equals(node)) {
       return "volume " + best.name() + " is on another node, " + best.hostname();
     }
-    Doubt doubt = doubt(state, best, slot);
-    return doubt == null ? null : describe(best, doubt);
+    return doubt(state, best, slot) == null ? null : describeOutdated(best);
   }
 
-  static String describe(Volume copy, Doubt doubt) {
-    return "the copy of volume "
-        + copy.name()
-        + " on node "
-        + copy.hostname()
-        + (doubt == Doubt.OUTDATED
-            ? " is outdated, because the data has since moved or was released"
-            : " has diverged from a copy on another node");
+  /** Checks whether a user must choose among several copies. */
+  boolean hasDiverged(State state) {
+    return copies.size() > 1
+        || copies.stream().anyMatch(copy -> doubt(state, copy, slot) == Doubt.DIVERGED);
+  }
+
+  static String describeOutdated(Volume copy) {
+    return VolumeCopies.name(copy)
+        + " is outdated, because the data has since moved or was released";
   }
 }

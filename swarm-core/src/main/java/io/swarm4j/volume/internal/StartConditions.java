@@ -73,12 +73,15 @@ final class StartConditions {
       return null;
     }
     Volume best = data.copies().get(0);
-    boolean apart = data.copies().size() == 1 && !best.home().equals(task.nodeId());
+    boolean diverged = data.hasDiverged(state);
+    boolean apart = !best.home().equals(task.nodeId());
     String remedies =
-        apart
-            ? remediesApart(state, task, best)
-            : VolumeNeeds.remedies(task.scope(), best.qualifiedName());
-    String first = apart || data.copies().size() > 1 ? stopUsers(state, task, data.copies()) : "";
+        diverged
+            ? VolumeNeeds.choice(task.scope(), best.qualifiedName())
+            : apart
+                ? remediesApart(state, task, best)
+                : VolumeNeeds.remedies(task.scope(), best.qualifiedName());
+    String first = apart || diverged ? stopUsers(state, task, data.copies()) : "";
     return new Hold(obstacle + "; " + first + remedies, seen, intactHomes(state, best));
   }
 
@@ -145,13 +148,7 @@ final class StartConditions {
   /** Returns the homes of all copies of a volume, or none if a copy has lost its data. */
   private static List<NodeId> intactHomes(State state, Volume volume) {
     List<Volume> copies = VolumeIndex.named(state, volume.scope(), volume.name());
-    boolean lost =
-        copies.stream()
-            .map(copy -> VolumeCopies.of(state, copy).presence())
-            .anyMatch(
-                presence ->
-                    presence == CopyFacts.Presence.MISSING
-                        || presence == CopyFacts.Presence.REPLACED);
+    boolean lost = copies.stream().anyMatch(copy -> VolumeCopies.of(state, copy).isLost());
     return lost ? List.of() : copies.stream().map(Volume::home).sorted().toList();
   }
 

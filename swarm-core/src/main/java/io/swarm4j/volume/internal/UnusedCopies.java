@@ -12,6 +12,7 @@ import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.VolumeIndex;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -37,30 +38,26 @@ final class UnusedCopies {
 
   /** Returns a notice if a slot has left its data in a copy, or if the copy has diverged. */
   static Optional<Notice> ofMovedSlot(State state, Volume copy) {
-    List<Volume> others =
+    Presence presence = VolumeCopies.of(state, copy).presence();
+    Volume successor =
         VolumeIndex.named(state, copy.scope(), copy.name()).stream()
             .filter(other -> !other.equals(copy))
-            .toList();
-    CopyFacts facts = VolumeCopies.of(state, copy);
-    Volume successor =
-        others.stream()
             .filter(other -> hasMovedFrom(state, copy, other) || standsInFor(state, copy, other))
             .findFirst()
             .orElse(null);
-    boolean left =
-        successor != null || (facts.presence() != Presence.UNSEEN && isDeserted(state, copy));
-    boolean diverged = !others.isEmpty() && facts.doubts().containsValue(CopyFacts.Doubt.DIVERGED);
-    if (!(left || diverged) || facts.presence() == Presence.MISSING || !isOnOneNode(state, copy)) {
+    boolean left = successor != null || (presence != Presence.UNSEEN && isDeserted(state, copy));
+    boolean diverged = DivergedCopies.includes(state, copy);
+    if (!(left || diverged) || presence == Presence.MISSING || !isOnOneNode(state, copy)) {
       return Optional.empty();
     }
     return Optional.of(
         new Notice(
             Notice.Kind.DATA_LEFT_BEHIND,
             "volume " + UnrecordedVolumes.qualifiedName(copy),
-            left
-                ? "a slot has left data in volume " + copy.name() + " on node " + copy.hostname()
-                : SlotData.describe(copy, CopyFacts.Doubt.DIVERGED),
-            remedy(state, copy, successor)));
+            diverged
+                ? DivergedCopies.describe(state, copy)
+                : "a slot has left data in volume " + copy.name() + " on node " + copy.hostname(),
+            diverged ? DivergedCopies.remedy(state, copy) : remedy(state, copy, successor)));
   }
 
   private static String remedy(State state, Volume copy, @Nullable Volume successor) {
@@ -85,12 +82,8 @@ final class UnusedCopies {
    */
   private static boolean hasMovedFrom(State state, Volume copy, Volume other) {
     return !copy.meta().createdAt().isAfter(other.meta().updatedAt())
-        && other.claims().stream()
+        && ClaimLookup.ofServices(state, other).stream()
             .filter(claim -> claim.formerHome().equals(copy.hostname()))
-            .filter(
-                claim ->
-                    VolumeCopies.of(state, other).isWriter(claim)
-                        && !ClaimLookup.isOfJob(state, other, claim))
             .anyMatch(
                 claim ->
                     VolumeCopies.isData(state, copy)
@@ -100,28 +93,25 @@ final class UnusedCopies {
   }
 
   /**
-   * Checks whether a restore has recovered a copy without the services that wrote to it, while
-   * another service keeps the data of the same slot number in another copy.
+   * Checks whether a copy has a slot's data only of services that are gone, while another service
+   * keeps the data of that slot number in another copy. A restore must have recovered one of them.
    */
   private static boolean standsInFor(State state, Volume copy, Volume other) {
     CopyFacts facts = VolumeCopies.of(state, copy);
-    List<Claim> writers =
-        copy.claims().stream()
-            .filter(claim -> facts.isWriter(claim) && !ClaimLookup.isOfJob(state, copy, claim))
-            .toList();
-    return facts.recovered() > 0
-        && writers.stream()
-            .allMatch(claim -> state.in(copy.scope()).serviceNamed(claim.service()) == null)
+    List<Claim> claims = ClaimLookup.ofServices(state, copy);
+    Set<Integer> orphaned = VolumeCopies.writers(claims, facts);
+    claims.stream()
+        .filter(claim -> state.in(copy.scope()).serviceNamed(claim.service()) != null)
+        .forEach(claim -> orphaned.remove(VolumeCopies.number(claim.slot())));
+    return Math.max(facts.recovered(), VolumeCopies.of(state, other).recovered()) > 0
         && services(state, other).anyMatch(service -> writes(state, service, other))
-        && !Collections.disjoint(
-            VolumeCopies.writers(writers, facts), VolumeCopies.writers(state, other));
+        && !Collections.disjoint(orphaned, VolumeCopies.writers(state, other));
   }
 
   /** Checks whether a copy has lost the services that wrote to it, or is known to be outdated. */
   private static boolean isDeserted(State state, Volume copy) {
     CopyFacts facts = VolumeCopies.of(state, copy);
-    if (copy.claims().stream()
-        .anyMatch(claim -> facts.isWriter(claim) && !ClaimLookup.isOfJob(state, copy, claim))) {
+    if (!ClaimLookup.ofServices(state, copy).isEmpty()) {
       return facts.doubts().containsValue(CopyFacts.Doubt.OUTDATED)
           && services(state, copy).noneMatch(service -> writes(state, service, copy));
     }
@@ -216,33 +206,26 @@ final class UnusedCopies {
             .filter(slot -> LastSlots.exists(state, service, slot.claim.slot()))
             .toList();
     Set<VolumeId> used = kept.stream().map(slot -> slot.copy.id()).collect(Collectors.toSet());
-    return slots(state, service, name)
-        .filter(
-            slot ->
-                !LastSlots.exists(state, service, slot.claim.slot())
-                    && !used.contains(slot.copy.id()))
-        .flatMap(
-            slot ->
-                kept.stream()
-                    .filter(
-                        other -> mountOf(service, other.claim).equals(mountOf(service, slot.claim)))
-                    .filter(other -> isReported.test(slot, other))
-                    .limit(1)
-                    .map(
-                        other ->
-                            new Notice(
-                                Notice.Kind.DATA_LEFT_BEHIND,
-                                "service " + service.qualifiedName(),
-                                "the removed slot "
-                                    + slot.claim
-                                    + " has "
-                                    + age
-                                    + " data in volume "
-                                    + slot.copy.qualifiedName()
-                                    + " than the kept slot "
-                                    + other.claim,
-                                "scale the service up to use that data again, or release the volume")))
-        .toList();
+    List<Notice> notices = new ArrayList<>();
+    for (SlotCopy slot : slots(state, service, name).toList()) {
+      if (!LastSlots.exists(state, service, slot.claim.slot()) && !used.contains(slot.copy.id())) {
+        kept.stream()
+            .filter(other -> mountOf(service, other.claim).equals(mountOf(service, slot.claim)))
+            .filter(other -> isReported.test(slot, other))
+            .findFirst()
+            .ifPresent(other -> notices.add(ofRemovedSlot(service, slot, age, other)));
+      }
+    }
+    return notices;
+  }
+
+  private static Notice ofRemovedSlot(Service service, SlotCopy slot, String age, SlotCopy kept) {
+    return new Notice(
+        Notice.Kind.DATA_LEFT_BEHIND,
+        "service " + service.qualifiedName(),
+        "the removed slot %s has %s data in volume %s than the kept slot %s"
+            .formatted(slot.claim, age, slot.copy.qualifiedName(), kept.claim),
+        "scale the service up to use that data again, or release the volume");
   }
 
   private static Stream<SlotCopy> slots(State state, Service service, String name) {

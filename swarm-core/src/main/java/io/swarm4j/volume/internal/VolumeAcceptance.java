@@ -3,18 +3,19 @@ package io.swarm4j.volume.internal;
 import io.swarm4j.agent.internal.CopyFacts;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
-import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.Volume.Claim;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LevelRaise;
+import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -72,13 +73,15 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
                     .limit(10)
                     .collect(Collectors.joining(", ")));
       } else if (!chosen.claims().isEmpty()
-          && chosen.claims().stream().noneMatch(VolumeAcceptance::canMove)) {
+          && chosen.claims().stream().noneMatch(VolumeClaims::canMove)) {
         throw new ConflictException(
             "volume "
                 + chosen.qualifiedName()
                 + " belongs to the task of a global service, which cannot move; copy its files into that service's volume on node "
                 + node.hostname());
-      } else if (!sources.contains(target) && !VolumeCopies.writers(tx, target).isEmpty()) {
+      } else if (!sources.contains(target)
+          && !VolumeCopies.writers(tx, target).isEmpty()
+          && !DivergedCopies.includes(tx, target)) {
         throw new ConflictException(
             "volume "
                 + target.qualifiedName()
@@ -107,10 +110,6 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
     return !slots.isEmpty() && VolumeCopies.writers(state, chosen).containsAll(slots);
   }
 
-  private static boolean canMove(Claim claim) {
-    return claim.slot() instanceof SlotKey.Numbered;
-  }
-
   /** Returns the name by which the slots of a volume would mount it on a node. */
   private static String nameOn(Volume volume, Node node) {
     return volume.claims().stream()
@@ -135,20 +134,16 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
     CopyFacts former = VolumeCopies.of(tx, sources.get(0));
     Set<Integer> slots = VolumeCopies.writers(tx, sources.get(0));
     Map<String, CopyFacts.Use> users = new TreeMap<>(VolumeCopies.of(tx, target).users());
-    List<Claim> claims = new ArrayList<>(target.claims());
-    for (Volume copy : tx.in(target.scope()).volumes()) {
+    List<Claim> claims = new ArrayList<>();
+    for (Volume copy : VolumeIndex.named(tx, target.scope(), sources.get(0).name())) {
       // A copy that also holds the data of other slots keeps those slots.
+      Predicate<Claim> isOfSlots =
+          claim -> slots.contains(VolumeCopies.number(claim.slot())) && !isActive(tx, copy, claim);
       List<Claim> moved =
-          copy.equals(target) || !copy.name().equals(sources.get(0).name())
-              ? List.of()
-              : copy.claims().stream()
-                  .filter(VolumeAcceptance::canMove)
-                  .filter(
-                      claim ->
-                          sources.contains(copy)
-                              || (slots.contains(VolumeCopies.number(claim.slot()))
-                                  && !isActive(tx, copy, claim)))
-                  .toList();
+          copy.claims().stream()
+              .filter(claim -> !copy.equals(target) && VolumeClaims.canMove(claim))
+              .filter(claim -> sources.contains(copy) || isOfSlots.test(claim))
+              .toList();
       if (!moved.isEmpty()) {
         users.putAll(VolumeCopies.of(tx, copy).users());
         claims.addAll(moved);
@@ -156,11 +151,8 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
             tx, copy, copy.claims().stream().filter(claim -> !moved.contains(claim)).toList());
       }
     }
-    tx.put(
-        target.withClaims(
-            claims.stream()
-                .map(claim -> new Claim(claim.service(), claim.slot(), claim.source(), null, ""))
-                .toList()));
+    tx.put(ClaimLookup.withAdded(target, claims));
+    slots.forEach(slot -> DivergedCopies.settle(tx, target, slot));
     VolumeCopies.update(
         tx,
         target,

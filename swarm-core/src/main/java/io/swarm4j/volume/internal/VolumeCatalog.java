@@ -66,9 +66,7 @@ public final class VolumeCatalog {
   /** Returns the names of the local volumes that a task mounts, with placeholders expanded. */
   public static List<String> names(State state, Task task) {
     Node node = task.nodeId() == null ? null : state.node(task.nodeId());
-    return VolumeName.of(task.serviceId(), state.specOf(task), task.slot()).stream()
-        .map(name -> name.forTask(task, node))
-        .toList();
+    return VolumeName.of(state, task).stream().map(name -> name.forTask(task, node)).toList();
   }
 
   /**
@@ -92,7 +90,7 @@ public final class VolumeCatalog {
 
   /**
    * Deletes the record of a volume, so that the slots that used it can start on any node with an
-   * empty volume. The data on the node is not deleted.
+   * empty volume, unless another copy has diverged from it. The data on the node is not deleted.
    *
    * @throws ConflictException if a task uses the volume, or the swarm's feature level is too low to
    *     store volumes
@@ -107,6 +105,7 @@ public final class VolumeCatalog {
               + tx.cluster().featureLevel()
               + "; call Swarm.finishUpgrade, or run swarm4j finish-upgrade");
     }
+    DivergedCopies.passOn(tx, volume);
     tx.delete(volume.id());
   }
 

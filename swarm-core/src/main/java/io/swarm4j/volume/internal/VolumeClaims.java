@@ -116,16 +116,22 @@ public final class VolumeClaims {
    * not kept.
    */
   public static void nodeRemoved(Transaction tx, NodeId node) {
-    for (Volume volume : tx.volumes()) {
-      if (volume.home().equals(node)) {
-        replaceClaims(
-            tx,
-            volume,
-            volume.claims().stream()
-                .filter(claim -> claim.slot() instanceof SlotKey.Numbered)
-                .toList());
-      }
+    for (Volume volume : on(tx, node)) {
+      List<Claim> left =
+          DataPolicies.counts(tx, volume, true)
+              ? volume.claims()
+              : DivergedCopies.passOn(tx, volume);
+      replaceClaims(tx, volume, left.stream().filter(VolumeClaims::canMove).toList());
     }
+  }
+
+  static List<Volume> on(State state, NodeId node) {
+    return state.volumes().stream().filter(volume -> volume.home().equals(node)).toList();
+  }
+
+  /** Checks whether a claim can move to another node, which that of a global service cannot. */
+  static boolean canMove(Claim claim) {
+    return claim.slot() instanceof SlotKey.Numbered;
   }
 
   /**
@@ -134,19 +140,27 @@ public final class VolumeClaims {
    * that require it wait until the machine rejoins.
    */
   public static void expectReturn(Transaction tx, Node node) {
-    for (Volume volume : tx.volumes()) {
-      if (volume.home().equals(node.id())) {
-        tx.put(
-            new Volume(
-                volume.id(),
-                volume.meta(),
-                volume.name(),
-                volume.home(),
-                node.hostname(),
-                volume.claims(),
-                true));
-      }
-    }
+    on(tx, node.id()).forEach(volume -> setHome(tx, volume, node, true));
+  }
+
+  /**
+   * Records the new host name of a node in its volumes, by which users and a rejoining machine find
+   * them.
+   */
+  public static void nodeRenamed(Transaction tx, Node node) {
+    on(tx, node.id()).forEach(volume -> setHome(tx, volume, node, volume.awaited()));
+  }
+
+  private static void setHome(Transaction tx, Volume copy, Node node, boolean awaited) {
+    tx.put(
+        new Volume(
+            copy.id(),
+            copy.meta(),
+            copy.name(),
+            node.id(),
+            node.hostname(),
+            copy.claims(),
+            awaited));
   }
 
   /**
@@ -155,8 +169,7 @@ public final class VolumeClaims {
    */
   static void moveHome(Transaction tx, Volume volume, Node node) {
     Volume here = ClaimLookup.on(tx, volume.scope(), volume.name(), node);
-    Stream<Claim> moved =
-        volume.claims().stream().filter(claim -> claim.slot() instanceof SlotKey.Numbered);
+    Stream<Claim> moved = volume.claims().stream().filter(VolumeClaims::canMove);
     CopyFacts facts = VolumeCopies.of(tx, volume);
     tx.delete(volume.id());
     tx.put(here.withClaims(Stream.concat(here.claims().stream(), moved).toList()));
@@ -201,7 +214,7 @@ public final class VolumeClaims {
     if (node == null) {
       return;
     }
-    for (VolumeName name : VolumeName.of(task.serviceId(), tx.specOf(task), task.slot())) {
+    for (VolumeName name : VolumeName.of(tx, task)) {
       if (name.isLabelled()) {
         LabelledVolumes.note(tx, task, name);
       }
@@ -243,14 +256,10 @@ public final class VolumeClaims {
   /** Removes a slot's claim on a volume, and the volume's record if no other slot uses it. */
   private static void forgetHome(Transaction tx, VolumeName name) {
     Volume own = ClaimLookup.own(tx, name);
-    if (own != null) {
-      List<Claim> others = new ArrayList<>(own.claims());
-      others.remove(ClaimLookup.claim(own, name));
-      if (others.isEmpty()) {
-        tx.delete(own.id());
-      } else {
-        tx.put(own.withClaims(others));
-      }
+    if (own != null && own.claims().size() == 1) {
+      tx.delete(own.id());
+    } else if (own != null) {
+      removeClaim(tx, own, ClaimLookup.claim(own, name));
     }
   }
 
@@ -289,11 +298,10 @@ public final class VolumeClaims {
     boolean doubtful =
         occasion != Occasion.ADOPTED && name.isPlain() && found.obstacle(tx, node.id()) != null;
     boolean moves = occasion == Occasion.STARTED || occasion == Occasion.RESUMED;
-    if (((away || doubtful) && !moves)
-        || (own != null
-            && !atHome
-            && (required || occasion == Occasion.RESUMED || task.state().isTerminal())
-            && isChosenAfter(tx, own, task))) {
+    // A task's end may be reported late, and then says nothing about the current copy.
+    boolean yields =
+        task.state().isTerminal() || (!atHome && (required || occasion == Occasion.RESUMED));
+    if (((away || doubtful) && !moves) || (own != null && yields && isChosenAfter(tx, own, task))) {
       return;
     }
     if (!atHome) {
@@ -306,6 +314,13 @@ public final class VolumeClaims {
           node,
           name,
           away && occasion == Occasion.STARTED && name.hasHome(tx, false) ? data : null);
+      if (own != null
+          && required
+          && !name.follows()
+          && VolumeCopies.of(tx, own).recovered() > 0
+          && tx.node(own.home()) != null) {
+        DivergedCopies.mark(tx, own, task); // The other node has registered during the start.
+      }
     }
     Volume here = ClaimLookup.own(tx, name);
     if (here != null && occasion == Occasion.STARTED && VolumeCopies.areTracked(tx)) {
@@ -358,18 +373,12 @@ public final class VolumeClaims {
         && slot.number() >= MAX_JOB_SLOTS_WITH_CLAIMS) {
       return;
     } else if (!VolumeCopies.writers(tx, here).contains(VolumeCopies.number(task.slot()))) {
-      VolumeCopies.doubt(tx, here, VolumeCopies.number(task.slot()), null);
+      VolumeCopies.update(tx, here, facts -> facts.notOutdated(VolumeCopies.number(task.slot())));
     }
     if (name.isWritten() && !VolumeCopies.isData(tx, here)) {
       // The data begins now, so the writer does not wait if the readers' copy has gone missing.
-      VolumeCopies.update(
-          tx,
-          here,
-          facts ->
-              facts
-                  .withSince(tx.revision())
-                  .withBorn(tx.now())
-                  .withPresence(CopyFacts.Presence.UNSEEN));
+      CopyFacts begun = VolumeCopies.of(tx, here).withSince(tx.revision()).withBorn(tx.now());
+      VolumeCopies.update(tx, here, former -> begun.withPresence(CopyFacts.Presence.UNSEEN));
     }
     List<Claim> claims = new ArrayList<>(here.claims());
     claims.add(
@@ -389,21 +398,18 @@ public final class VolumeClaims {
   private static CopyFacts renewed(Transaction tx, CopyFacts former, VolumeName name) {
     Map<String, CopyFacts.Use> left = new TreeMap<>();
     if (name.follows() && former.presence() == CopyFacts.Presence.PRESENT) {
-      former
-          .users()
-          .forEach(
-              (service, use) -> {
-                if (use.writes() && !service.equalsIgnoreCase(name.spec().name())) {
-                  left.put(service, new CopyFacts.Use(true, false));
-                }
-              });
+      left.putAll(former.users());
+      left.values().removeIf(use -> !use.writes());
+      left.keySet().removeIf(name.spec().name()::equalsIgnoreCase);
+      left.replaceAll((service, use) -> new CopyFacts.Use(true, false));
     }
     return CopyFacts.of(tx.revision(), tx.now())
         .withUsers(left)
+        .withDoubts(former.divergences())
         .withLabels(left.isEmpty() ? Map.of() : former.labels());
   }
 
-  static void removeClaim(Transaction tx, Volume volume, @Nullable Claim claim) {
+  private static void removeClaim(Transaction tx, Volume volume, @Nullable Claim claim) {
     replaceClaims(
         tx, volume, volume.claims().stream().filter(other -> !other.equals(claim)).toList());
   }
@@ -428,37 +434,31 @@ public final class VolumeClaims {
     List<Volume> shared = ClaimLookup.shared(tx, name, false);
     if (name.spec().mode().isJob()
         && shared.stream()
-            .anyMatch(
-                copy ->
-                    writers(tx, copy, slot)
-                        .anyMatch(claim -> !ClaimLookup.isOfJob(tx, copy, claim)))) {
+            .anyMatch(copy -> !inSlot(ClaimLookup.ofServices(tx, copy), slot).isEmpty())) {
       return; // A job only follows the service that writes, and does not decide about its data.
     }
     VolumeCopies.doubt(tx, here, slot, null);
-    for (Volume other : shared) {
-      if (!other.id().equals(here.id()) && hasOnlyRemovedWriters(tx, other, slot)) {
-        VolumeCopies.doubt(tx, other, slot, CopyFacts.Doubt.OUTDATED);
-      }
-    }
+    shared.stream()
+        .filter(other -> !other.id().equals(here.id()))
+        .forEach(other -> outdate(tx, other, slot));
   }
 
   /**
-   * Checks whether no existing service keeps a slot's data in a copy. Jobs count only if no other
-   * service has written there.
+   * Marks a slot's data in a copy as outdated, unless an existing service keeps it there. Jobs
+   * count only if no other service has written there.
    */
-  private static boolean hasOnlyRemovedWriters(State state, Volume copy, int slot) {
-    List<Claim> ofServices =
-        writers(state, copy, slot)
-            .filter(claim -> !ClaimLookup.isOfJob(state, copy, claim))
-            .toList();
-    return (ofServices.isEmpty() ? writers(state, copy, slot) : ofServices.stream())
-        .allMatch(claim -> state.in(copy.scope()).serviceNamed(claim.service()) == null);
+  static void outdate(Transaction tx, Volume copy, int slot) {
+    List<Claim> writers = inSlot(ClaimLookup.ofServices(tx, copy), slot);
+    if ((writers.isEmpty() ? inSlot(copy.claims(), slot) : writers)
+        .stream()
+            .filter(VolumeCopies.of(tx, copy)::isWriter)
+            .allMatch(claim -> tx.in(copy.scope()).serviceNamed(claim.service()) == null)) {
+      VolumeCopies.doubt(tx, copy, slot, CopyFacts.Doubt.OUTDATED);
+    }
   }
 
-  private static Stream<Claim> writers(State state, Volume copy, int slot) {
-    return copy.claims().stream()
-        .filter(VolumeCopies.of(state, copy)::isWriter)
-        .filter(claim -> VolumeCopies.number(claim.slot()) == slot);
+  private static List<Claim> inSlot(List<Claim> claims, int slot) {
+    return claims.stream().filter(claim -> VolumeCopies.number(claim.slot()) == slot).toList();
   }
 
   /**
@@ -471,26 +471,6 @@ public final class VolumeClaims {
       tx.delete(volume.id());
     } else if (!claims.equals(volume.claims())) {
       tx.put(volume.withClaims(claims));
-    }
-  }
-
-  /**
-   * Records the new host name of a node in its volumes, by which users and a rejoining machine find
-   * them.
-   */
-  public static void nodeRenamed(Transaction tx, Node node) {
-    for (Volume volume : tx.volumes()) {
-      if (volume.home().equals(node.id())) {
-        tx.put(
-            new Volume(
-                volume.id(),
-                volume.meta(),
-                volume.name(),
-                volume.home(),
-                node.hostname(),
-                volume.claims(),
-                volume.awaited()));
-      }
     }
   }
 

@@ -69,6 +69,12 @@ public final class VolumeCopies {
     return record == null ? CopyFacts.of(0, volume.meta().createdAt()) : RECORDS.read(record);
   }
 
+  /** Checks whether the facts of a copy have been stored, and have not changed after a revision. */
+  static boolean areAsOf(State state, Volume volume, long revision) {
+    StoredRecord record = RECORDS.find(state, volume.id());
+    return record != null && record.meta().version() <= revision;
+  }
+
   static void update(Transaction tx, Volume volume, UnaryOperator<CopyFacts> change) {
     if (areTracked(tx)) {
       CopyFacts before = of(tx, volume);
@@ -85,6 +91,10 @@ public final class VolumeCopies {
    */
   static int number(SlotKey slot) {
     return slot instanceof SlotKey.Numbered numbered ? Math.max(1, numbered.number()) : 0;
+  }
+
+  static String name(Volume copy) {
+    return "the copy of volume " + copy.name() + " on node " + copy.hostname();
   }
 
   /** Returns the numbers of the slots that have written to a copy. */
@@ -147,15 +157,10 @@ public final class VolumeCopies {
       for (Claim claim : volume.claims()) {
         Service service = tx.in(volume.scope()).serviceNamed(claim.service());
         if (service != null) {
+          boolean required = DataPolicies.isRequired(tx, service.id(), service.spec());
           VolumeName.of(service.id(), service.spec(), claim.slot()).stream()
               .filter(name -> name.source().equals(claim.source()))
-              .forEach(
-                  name ->
-                      use(
-                          tx,
-                          volume,
-                          name,
-                          DataPolicies.isRequired(tx, service.id(), service.spec())));
+              .forEach(name -> use(tx, volume, name, required));
         }
       }
     }
@@ -174,7 +179,10 @@ public final class VolumeCopies {
                     .toList()));
   }
 
-  /** Stores what a node has found. A copy that no slot uses is forgotten once it is gone. */
+  /**
+   * Stores what a node has found. An unused copy is forgotten once it is gone, unless it has
+   * diverged.
+   */
   public static void report(Transaction tx, NodeId node, VolumeReport report) {
     if (!areTracked(tx)) {
       return;
@@ -187,7 +195,9 @@ public final class VolumeCopies {
       if (volume == null || of(tx, volume).since() != sighting.since()) {
         continue;
       }
-      if (sighting.presence() == Presence.MISSING && volume.claims().isEmpty()) {
+      if (sighting.presence() == Presence.MISSING
+          && volume.claims().isEmpty()
+          && of(tx, volume).divergences().isEmpty()) {
         tx.delete(volume.id());
       } else {
         update(

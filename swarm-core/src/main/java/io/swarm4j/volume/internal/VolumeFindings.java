@@ -12,7 +12,6 @@ import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Describes missing, outdated and unused data, for {@code explain} and the doctor. */
@@ -57,29 +56,25 @@ public final class VolumeFindings {
   /** Returns the problems of one copy. */
   public static List<String> of(State state, Volume volume) {
     CopyFacts facts = VolumeCopies.of(state, volume);
-    if (volume.claims().isEmpty()) {
-      return facts.isRequired() && facts.presence() != Presence.UNSEEN
-          ? List.of(
-              "node "
-                  + volume.hostname()
-                  + " holds a copy of volume "
-                  + volume.name()
-                  + " that no slot uses; the copy is kept, so accept it, or remove it with docker volume rm on that node's engine")
-          : List.of();
-    } else if (facts.presence() == Presence.MISSING || facts.presence() == Presence.REPLACED) {
+    if (facts.isLost() && !volume.claims().isEmpty()) {
       return List.of(
           VolumeNeeds.describe(facts.presence(), volume.scope(), volume.name(), volume.hostname()));
+    } else if (DivergedCopies.includes(state, volume)) {
+      return List.of(DivergedCopies.finding(state, volume));
+    } else if (volume.claims().isEmpty()
+        && facts.isRequired()
+        && facts.presence() != Presence.UNSEEN) {
+      return List.of(
+          "node "
+              + volume.hostname()
+              + " holds a copy of volume "
+              + volume.name()
+              + " that no slot uses; the copy is kept, so accept it, or remove it with docker volume rm on that node's engine");
     }
-    return VolumeCopies.writers(state, volume).stream()
-        .map(facts.doubts()::get)
-        .filter(Objects::nonNull)
-        .distinct()
-        .map(
-            doubt ->
-                SlotData.describe(volume, doubt)
-                    + "; "
-                    + VolumeNeeds.remedies(volume.scope(), volume.qualifiedName()))
-        .toList();
+    String remedies = VolumeNeeds.remedies(volume.scope(), volume.qualifiedName());
+    return VolumeCopies.writers(state, volume).stream().anyMatch(facts.doubts()::containsKey)
+        ? List.of(SlotData.describeOutdated(volume) + "; " + remedies)
+        : List.of();
   }
 
   /** Describes why a task that has started lacks the current data of a volume, if it does. */
@@ -129,7 +124,7 @@ public final class VolumeFindings {
   public static String awayFromData(State state, Task task) {
     List<String> left = new ArrayList<>();
     String doubt = "";
-    for (VolumeName name : VolumeName.of(task.serviceId(), state.specOf(task), task.slot())) {
+    for (VolumeName name : VolumeName.of(state, task)) {
       Volume own = ClaimLookup.own(state, name);
       Volume.Claim claim = own == null ? null : ClaimLookup.claim(own, name);
       if (claim == null || !task.id().equals(claim.movedBy()) || !name.hasHome(state, false)) {

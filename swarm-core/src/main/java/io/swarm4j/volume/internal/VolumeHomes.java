@@ -12,7 +12,6 @@ import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,19 +39,6 @@ public final class VolumeHomes {
             found.spec(),
             slot,
             DataPolicies.isRequired(state, service, found.spec()));
-  }
-
-  /**
-   * Returns the node that has the data of the volumes that a task mounts, or null if there is no
-   * data or that node has been removed.
-   */
-  private static @Nullable NodeId home(State state, Task task) {
-    return home(
-        state,
-        task.serviceId(),
-        state.specOf(task),
-        task.slot(),
-        DataPolicies.isRequired(state, task));
   }
 
   /**
@@ -118,30 +104,29 @@ public final class VolumeHomes {
    * because they were created after the backup from which it was restored.
    */
   public static @Nullable NodeId expected(State state, Task task) {
-    NodeId home = home(state, task);
+    boolean required = DataPolicies.isRequired(state, task);
+    NodeId home = home(state, task.serviceId(), state.specOf(task), task.slot(), required);
     if (home != null) {
       return home;
     }
-    boolean required = DataPolicies.isRequired(state, task);
-    for (VolumeName name : VolumeName.of(task.serviceId(), state.specOf(task), task.slot())) {
-      Volume other =
-          name.hasHome(state, required)
-              ? Optional.ofNullable(SlotData.of(state, name, required).best())
-                  .orElseGet(() -> ClaimLookup.ofOtherSlot(state, name, required))
-              : null;
+    List<VolumeName> names = withHomes(state, task, required);
+    for (VolumeName name : names) {
+      Volume best = SlotData.of(state, name, required).best();
+      Volume other = best != null ? best : ClaimLookup.ofOtherSlot(state, name, required);
       if (other != null && state.node(other.home()) != null && SlotData.binds(state, name, other)) {
         return other.home();
       }
     }
-    if (!required) {
-      return null;
-    }
-    List<String> names =
-        VolumeName.of(task.serviceId(), state.specOf(task), task.slot()).stream()
-            .filter(name -> name.hasHome(state, true))
-            .map(VolumeName::source)
-            .toList();
-    return UnrecordedVolumes.holder(Confinement.whole(state), task.scope(), names);
+    List<String> sources = names.stream().map(VolumeName::source).toList();
+    return required
+        ? UnrecordedVolumes.holder(Confinement.whole(state), task.scope(), sources)
+        : null;
+  }
+
+  private static List<VolumeName> withHomes(State state, Task task, boolean required) {
+    return VolumeName.of(state, task).stream()
+        .filter(name -> name.hasHome(state, required))
+        .toList();
   }
 
   /**
@@ -153,10 +138,8 @@ public final class VolumeHomes {
     NodeId expected = expected(state, task);
     return expected != null
         ? expected
-        : VolumeName.of(task.serviceId(), state.specOf(task), task.slot()).stream()
-            .filter(
-                name ->
-                    name.isWritten() && name.hasHome(state, DataPolicies.isRequired(state, task)))
+        : withHomes(state, task, DataPolicies.isRequired(state, task)).stream()
+            .filter(VolumeName::isWritten)
             .flatMap(name -> Stream.ofNullable(SlotData.ofReaders(state, name)))
             .map(Volume::home)
             .filter(node -> !sharesFilesNeedlessly(state, task, node))
@@ -213,7 +196,7 @@ public final class VolumeHomes {
    */
   public static @Nullable NodeId requiredHome(State state, Task task) {
     return DataPolicies.hasLocalData(state.specOf(task)) && DataPolicies.isRequired(state, task)
-        ? home(state, task)
+        ? home(state, task.serviceId(), state.specOf(task), task.slot(), true)
         : null;
   }
 

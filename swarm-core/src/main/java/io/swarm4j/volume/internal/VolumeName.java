@@ -35,6 +35,10 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
         .toList();
   }
 
+  static List<VolumeName> of(State state, Task task) {
+    return of(task.serviceId(), state.specOf(task), task.slot());
+  }
+
   /** Returns the same mount of another slot of the service. */
   VolumeName in(SlotKey other) {
     return new VolumeName(service, spec, other, written);
@@ -181,9 +185,7 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
 
   /** Returns the volumes of a task that are {@linkplain #isChecked checked}. */
   static List<VolumeName> checked(State state, Task task) {
-    return of(task.serviceId(), state.specOf(task), task.slot()).stream()
-        .filter(name -> name.isChecked(state, task.scope()))
-        .toList();
+    return of(state, task).stream().filter(name -> name.isChecked(state, task.scope())).toList();
   }
 
   /**

@@ -92,6 +92,7 @@ public final class VolumeNotices {
    * mount.
    */
   private static List<Notice> ofImage(State state, Service service) {
+    List<Mount> mounts = service.spec().task().container().mounts();
     return state.tasksOf(service.id()).stream()
         .filter(task -> task.status().container() != null)
         .max(Comparator.comparingLong(Task::generation))
@@ -101,21 +102,18 @@ public final class VolumeNotices {
         .stream()
         .flatMap(
             path ->
-                ImageVolumes.hiddenMount(path, service.spec().task().container().mounts())
-                    .map(
-                        mount ->
-                            new Notice(
-                                Notice.Kind.IMAGE_VOLUME_BELOW_MOUNT,
-                                "service " + service.qualifiedName(),
-                                "the image declares a volume at "
-                                    + path
-                                    + ", so the files there are not in "
-                                    + mount.source()
-                                    + ", and are deleted with their task",
-                                "copy those files out of the running task, and then mount a volume at "
-                                    + path))
-                    .stream())
+                ImageVolumes.hiddenMount(path, mounts).stream()
+                    .map(mount -> ofImage(service, path, mount)))
         .toList();
+  }
+
+  private static Notice ofImage(Service service, String path, Mount mount) {
+    return new Notice(
+        Notice.Kind.IMAGE_VOLUME_BELOW_MOUNT,
+        "service " + service.qualifiedName(),
+        "the image declares a volume at %s, so the files there are not in %s, and are deleted with their task"
+            .formatted(path, mount.source()),
+        "copy those files out of the running task, and then mount a volume at " + path);
   }
 
   /** Returns a notice for each copy from which running readers or jobs of the service are apart. */

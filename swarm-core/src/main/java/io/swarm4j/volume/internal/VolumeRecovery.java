@@ -24,10 +24,10 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,13 +107,9 @@ public final class VolumeRecovery {
     }
     if (manifest.revision() < gaps.get(gaps.size() - 1).continued()) {
       live.stream()
-          .map(tx::task)
-          .filter(Objects::nonNull)
-          .filter(
-              task ->
-                  task.isDesiredAlive()
-                      && task.state() == TaskState.RUNNING
-                      && node.id().equals(task.nodeId()))
+          .flatMap(id -> Stream.ofNullable(tx.task(id)))
+          .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
+          .filter(task -> node.id().equals(task.nodeId()))
           .forEach(task -> keptRunning(tx, task));
     }
   }
@@ -125,15 +121,12 @@ public final class VolumeRecovery {
   public static boolean awaitsNewerCopy(State state, Task task) {
     return LostRevisions.of(state).awaitsNodes()
         && VolumeName.checked(state, task).stream()
-            .anyMatch(
-                name ->
-                    DataPolicies.isRequired(state, task)
-                        || SlotData.of(state, name, false).copies().stream()
-                            .anyMatch(
-                                copy ->
-                                    VolumeCopies.of(state, copy)
-                                        .doubts()
-                                        .containsValue(Doubt.OUTDATED)));
+            .anyMatch(name -> DataPolicies.isRequired(state, task) || isOutdated(state, name));
+  }
+
+  private static boolean isOutdated(State state, VolumeName name) {
+    return SlotData.of(state, name, false).copies().stream()
+        .anyMatch(copy -> VolumeCopies.of(state, copy).doubts().containsValue(Doubt.OUTDATED));
   }
 
   private static void keptRunning(Transaction tx, Task task) {
@@ -142,7 +135,7 @@ public final class VolumeRecovery {
       if (own != null && own.home().equals(task.nodeId())) {
         VolumeCopies.written(tx, own);
       } else if (own != null) {
-        VolumeCopies.doubt(tx, own, VolumeCopies.number(task.slot()), Doubt.DIVERGED);
+        DivergedCopies.mark(tx, own, task);
       }
     }
   }
@@ -157,13 +150,11 @@ public final class VolumeRecovery {
    */
   private static void doubtAbandoned(Transaction tx, VolumeManifest manifest) {
     Map<Held, Set<Integer>> kept = new HashMap<>();
-    manifest
-        .entries()
-        .forEach(
-            entry -> kept.put(entry.volume(), VolumeCopies.writers(entry.claims(), entry.facts())));
-    for (Volume volume : tx.volumes()) {
-      if (volume.home().equals(manifest.node())
-          && isOlder(VolumeCopies.of(tx, volume), manifest.revision())) {
+    for (Entry entry : manifest.entries()) {
+      kept.put(entry.volume(), VolumeCopies.writers(entry.claims(), entry.facts()));
+    }
+    for (Volume volume : VolumeClaims.on(tx, manifest.node())) {
+      if (isOlder(VolumeCopies.of(tx, volume), manifest.revision())) {
         Set<Integer> slots = kept.getOrDefault(HeldVolumes.key(tx, volume), Set.of());
         VolumeCopies.writers(tx, volume).stream()
             .filter(slot -> !slots.contains(slot))
@@ -180,10 +171,12 @@ public final class VolumeRecovery {
     Volume here = ClaimLookup.on(tx, scope, entry.volume().name(), node);
     boolean recorded = tx.volume(here.id()) != null;
     CopyFacts stored = VolumeCopies.of(tx, here);
+    long since = entry.facts().since();
+    boolean inBackup =
+        since <= gap.restored()
+            && LostRevisions.of(tx).gaps().stream().noneMatch(lost -> lost.contains(since));
     boolean releasedSince =
-        !recorded
-            && (entry.facts().since() <= gap.restored()
-                || PendingDeletions.isPending(tx, node.id(), scope, here.name()));
+        !recorded && (inBackup || PendingDeletions.isPending(tx, node.id(), scope, here.name()));
     if (releasedSince
         || (recorded && Math.max(stored.accepted(), stored.recovered()) >= revision)) {
       return;
@@ -192,21 +185,41 @@ public final class VolumeRecovery {
     users.putAll(entry.facts().users());
     Map<Integer, Doubt> doubts = new TreeMap<>(stored.doubts());
     doubts.keySet().removeAll(VolumeCopies.writers(entry.claims(), entry.facts()));
+    if (!VolumeCopies.areAsOf(tx, here, gap.restored())) {
+      doubts.putAll(stored.divergences()); // The manifest is older than these doubts.
+    }
     doubts.putAll(entry.facts().doubts());
+    // A service has left the copy, although a removed service or a job may have kept the slot
+    // number.
+    ClaimLookup.ofServices(tx, here).stream()
+        .filter(claim -> isOlder(stored, revision) && entry.facts().useBy(claim) != null)
+        .filter(claim -> !includes(entry.claims(), claim) && !isShared(tx.in(scope), entry, claim))
+        .forEach(claim -> doubts.putIfAbsent(VolumeCopies.number(claim.slot()), Doubt.OUTDATED));
     CopyFacts facts = entry.facts().withRecovered(revision).withUsers(users).withDoubts(doubts);
     List<Claim> claims = new ArrayList<>(here.claims());
     Set<Integer> diverged = new TreeSet<>();
+    List<Claim> lost = new ArrayList<>();
     for (Claim claim : entry.claims()) {
-      if (claims.stream().noneMatch(other -> isSame(claim, other))
-          && wins(tx, scope, claim, facts, diverged)) {
-        claims.add(claim);
+      if (!includes(claims, claim)) {
+        (wins(tx, scope, claim, facts, gap, diverged) ? claims : lost).add(claim);
       }
     }
     Volume recovered =
         recorded && claims.equals(here.claims()) ? here : tx.put(here.withClaims(claims));
     VolumeCopies.update(tx, recovered, former -> facts);
+    VolumeCopies.writers(lost, facts).forEach(slot -> VolumeClaims.outdate(tx, recovered, slot));
     diverged.forEach(slot -> VolumeCopies.doubt(tx, recovered, slot, Doubt.DIVERGED));
     VolumeCopies.followPolicies(tx, List.of(recovered));
+  }
+
+  private static boolean isShared(State scope, Entry entry, Claim claim) {
+    return entry.claims().stream()
+        .filter(other -> other.slot().equals(claim.slot()) && entry.facts().isWriter(other))
+        .anyMatch(other -> scope.serviceNamed(other.service()) != null);
+  }
+
+  private static boolean includes(List<Claim> claims, Claim claim) {
+    return claims.stream().anyMatch(other -> isSame(claim, other));
   }
 
   private static boolean isSame(Claim one, Claim other) {
@@ -220,29 +233,40 @@ public final class VolumeRecovery {
    * If the two copies have diverged, adds the slot to {@code diverged}.
    */
   private static boolean wins(
-      Transaction tx, String scope, Claim claim, CopyFacts mine, Set<Integer> diverged) {
+      Transaction tx, String scope, Claim claim, CopyFacts mine, Gap gap, Set<Integer> diverged) {
     int slot = VolumeCopies.number(claim.slot());
     for (Volume rival : tx.in(scope).volumesClaimed(claim.source(), claim.slot())) {
-      Claim recorded =
-          rival.claims().stream().filter(other -> isSame(claim, other)).findFirst().orElse(null);
-      if (recorded == null) {
+      if (!includes(rival.claims(), claim)) {
         continue;
       }
+      if (VolumeCopies.areAsOf(tx, rival, gap.restored())) {
+        // The lost revisions knew of any recovery that the backup has.
+        VolumeCopies.update(tx, rival, facts -> facts.withRecovered(0));
+      }
       CopyFacts theirs = VolumeCopies.of(tx, rival);
-      boolean outdated = theirs.doubts().get(slot) == Doubt.OUTDATED;
+      Doubt doubt = theirs.doubts().get(slot);
+      boolean outdated = doubt == Doubt.OUTDATED;
+      boolean later = theirs.recovered() > mine.recovered();
       if (mine.doubts().get(slot) == Doubt.OUTDATED
           || (!outdated && theirs.accepted() > mine.recovered())) {
         return false;
       } else if (mine.isWriter(claim)
           && !outdated
-          && (wasWrittenUnaware(theirs, mine) || wasWrittenUnaware(mine, theirs))) {
+          && (wasWrittenUnaware(theirs, mine)
+              || wasWrittenUnaware(mine, theirs)
+              || (later && doubt == Doubt.DIVERGED))) {
         VolumeCopies.doubt(tx, rival, slot, Doubt.DIVERGED);
         diverged.add(slot);
         return false;
-      } else if (!outdated && theirs.recovered() > mine.recovered()) {
+      } else if (!outdated && later) {
         return false;
       }
-      VolumeClaims.removeClaim(tx, rival, recorded);
+      VolumeClaims.replaceClaims(
+          tx, rival, rival.claims().stream().filter(other -> !isSame(claim, other)).toList());
+      Volume left = tx.volume(rival.id());
+      if (left != null && mine.isWriter(claim)) {
+        VolumeClaims.outdate(tx, left, slot);
+      }
     }
     return true;
   }

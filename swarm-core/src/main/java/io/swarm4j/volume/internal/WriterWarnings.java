@@ -2,7 +2,6 @@ package io.swarm4j.volume.internal;
 
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Node;
-import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
@@ -81,13 +80,9 @@ public final class WriterWarnings {
    * guard.
    */
   private static String ofGuards(State state, ServiceSpec spec) {
-    var constraints = spec.task().placement().constraints();
     List<Node> allowed =
         Confinement.whole(state).nodes().stream()
-            .filter(
-                node ->
-                    NodeLabels.admits(node, constraints)
-                        && constraints.stream().allMatch(each -> each.matches(node)))
+            .filter(node -> DataPolicies.allows(spec, node))
             .toList();
     return allowed.isEmpty()
             || allowed.stream().anyMatch(node -> FenceLabels.hasGuard(node.description()))

@@ -8,9 +8,11 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.VolumeId;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.DataPolicies;
+import io.swarm4j.volume.internal.DivergedCopies;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeFindings;
 import io.swarm4j.volume.internal.VolumeHomes;
@@ -55,7 +57,8 @@ public final class VolumeExplainer {
                 .map(view::nameOf));
     List<String> problems = new ArrayList<>(VolumeFindings.of(view, volume));
     if (!waiting.isEmpty()) {
-      problems.add("tasks are waiting for this volume: " + waiting + " (" + REMEDY + ")");
+      String remedy = DivergedCopies.includes(view, volume) ? "" : " (" + REMEDY + ")";
+      problems.add("tasks are waiting for this volume: " + waiting + remedy);
     }
     volume.claims().stream()
         .filter(claim -> claim.movedBy() != null)
@@ -95,9 +98,18 @@ public final class VolumeExplainer {
    */
   static String withData(View view, Task task, String obstacle) {
     Node home = task.nodeId() == null ? null : view.node(task.nodeId());
-    return home == null || !isHeldByData(view, task)
-        ? obstacle
-        : obstacle + "; " + VolumeHomes.text(view, task, home.hostname()) + " (" + REMEDY + ")";
+    if (home == null || !isHeldByData(view, task)) {
+      return obstacle;
+    }
+    String remedy =
+        VolumeCatalog.names(view, task).stream()
+            .flatMap(
+                name -> Stream.ofNullable(view.volume(VolumeId.of(task.scope(), name, home.id()))))
+            .filter(copy -> DivergedCopies.includes(view, copy))
+            .map(copy -> DivergedCopies.finding(view, copy))
+            .findFirst()
+            .orElse(REMEDY);
+    return obstacle + "; " + VolumeHomes.text(view, task, home.hostname()) + " (" + remedy + ")";
   }
 
   /**

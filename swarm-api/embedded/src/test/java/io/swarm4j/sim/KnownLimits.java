@@ -1,0 +1,324 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.sim.ConfirmedRows.Access;
+import io.swarm4j.sim.ConfirmedRows.Copy;
+import io.swarm4j.sim.ConfirmedRows.Row;
+import io.swarm4j.sim.ConfirmedRows.Use;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Recognizes the causes of the limits that {@code docs/volumes.md} states, so that the checker
+ * excuses no seed by its number. Like {@link ConfirmedRows}, this class knows only the history of
+ * the disks, the tasks and the users' requests.
+ */
+final class KnownLimits {
+  final LateNodes lateNodes;
+  private final ConfirmedRows rows;
+
+  /** Each use that a copy has had since a user last gave it up. A restore can undo a release. */
+  private final Set<Use> formerUses = new HashSet<>();
+
+  private final Set<Use> givenUpUses = new HashSet<>();
+
+  /** The services and jobs that have ever been assigned each copy for writing. */
+  private final Map<Copy, Set<String>> writers = new HashMap<>();
+
+  private final Map<Copy, String> latestWriters = new HashMap<>();
+
+  /** The rows that a restored swarm has overlooked, until a user decides about them. */
+  private final List<Row> overlooked = new ArrayList<>();
+
+  /** The overlooked rows against which a task has decided, because it only prefers its data. */
+  private final Set<Row> passedOver = new HashSet<>();
+
+  /** The copies that have diverged, because a writer has started before a node had registered. */
+  private final Set<Copy> diverged = new HashSet<>();
+
+  /** The volumes of which a user has given up a copy. */
+  private final Set<String> released = new HashSet<>();
+
+  /** The copies that were missing when a task that only prefers its data was prepared. */
+  private final Set<Copy> preparedWithout = new HashSet<>();
+
+  private final Set<TaskId> haveWaited = new HashSet<>();
+  private final Set<TaskId> waitedAtRelease = new HashSet<>();
+
+  /** The tasks that had their node, but had yet to start, when a writer's slots changed. */
+  private final Set<TaskId> placedForOtherSlots = new HashSet<>();
+
+  KnownLimits(ConfirmedRows rows, SimulatedCluster cluster) {
+    this.rows = rows;
+    lateNodes = new LateNodes(cluster);
+    cluster.supervision().onCommit(this::committed);
+  }
+
+  private void committed(Commit commit) {
+    for (Change change : commit.changes()) {
+      if (change.after() instanceof Task task
+          && task.holdsNode()
+          && !task.state().isBefore(TaskState.ASSIGNED)
+          && !rows.requires(task)) {
+        String machine = rows.sim.cluster().machineOf(task.nodeId());
+        rows.accesses(task, commit.after().specOf(task)).stream()
+            .map(access -> new Copy(access.volume(), machine))
+            .filter(rows.lost::contains)
+            .forEach(preparedWithout::add);
+      }
+    }
+  }
+
+  void observe(List<Row> confirmed) {
+    rows.view().tasks().stream()
+        .filter(TaskWaits::isWaitingForVolume)
+        .forEach(task -> haveWaited.add(task.id()));
+    formerUses.addAll(rows.uses);
+    for (Use use : rows.uses) {
+      if (use.access().writable()) {
+        writers.computeIfAbsent(use.copy(), any -> new HashSet<>()).add(use.access().service());
+      }
+    }
+    lateNodes.observe(confirmed, rows.uses);
+  }
+
+  void slotsChanged() {
+    rows.view().tasks().stream()
+        .filter(task -> task.holdsNode() && task.state().isBefore(TaskState.STARTING))
+        .forEach(task -> placedForOtherSlots.add(task.id()));
+  }
+
+  /**
+   * Records the start of a service's writer.
+   *
+   * @param excused whether the swarm {@linkplain #mayOverlook may overlook} the lacking rows
+   */
+  void writerStarted(Use use, boolean requires, List<Row> lacking, boolean excused) {
+    Access access = use.access();
+    Set<Integer> found = rows.content(use.machine(), access.volume());
+    latestWriters.put(use.copy(), access.service());
+    overlooked.removeIf(row -> found.contains(row.id()) && row.slot() == access.slot());
+    if (excused) {
+      overlooked.addAll(lacking);
+    }
+    if (excused || !lateNodes.haveAllRegistered()) {
+      lacking.forEach(row -> diverged.addAll(List.of(use.copy(), row.copy())));
+    }
+    if (!requires) {
+      overlooked.stream()
+          .filter(row -> row.volume().equals(access.volume()))
+          .forEach(passedOver::add);
+    }
+  }
+
+  /**
+   * Records that a user has given up a copy, and returns the overlooked rows that count again.
+   * Those are the rows of a copy that has diverged from it.
+   */
+  List<Row> givenUp(Copy copy) {
+    usesOf(copy).forEach(givenUpUses::add);
+    formerUses.removeAll(givenUpUses.stream().filter(use -> use.copy().equals(copy)).toList());
+    overlooked.removeIf(row -> row.copy().equals(copy));
+    diverged.remove(copy);
+    preparedWithout.remove(copy);
+    released.add(copy.volume());
+    lateNodes.givenUp(copy);
+    rows.view().tasksOn(rows.sim.cluster().node(copy.machine())).stream()
+        .filter(TaskWaits::isWaitingForVolume)
+        .forEach(task -> waitedAtRelease.add(task.id()));
+    Map<Integer, Copy> heirs = new HashMap<>();
+    overlooked.stream()
+        .filter(row -> row.volume().equals(copy.volume()) && !passedOver.contains(row))
+        .filter(row -> rows.rowsOf(row.volume(), row.slot()).isEmpty())
+        .forEach(row -> heirs.putIfAbsent(row.slot(), row.copy()));
+    List<Row> revived =
+        overlooked.stream().filter(row -> row.copy().equals(heirs.get(row.slot()))).toList();
+    overlooked.removeAll(revived);
+    return revived;
+  }
+
+  void moved(Copy from, Copy to) {
+    latestWriters.compute(to, (copy, former) -> latestWriters.get(from));
+    overlooked.removeIf(row -> row.volume().equals(to.volume()) && !lateNodes.isHidden(row));
+  }
+
+  void restored() {
+    formerUses.addAll(givenUpUses);
+    lateNodes.restored();
+  }
+
+  private Stream<Use> usesOf(Copy copy) {
+    return formerUses.stream().filter(use -> use.copy().equals(copy));
+  }
+
+  private Set<String> writersOf(Copy copy) {
+    return writers.getOrDefault(copy, Set.of());
+  }
+
+  private Stream<Copy> writtenCopies(String volume) {
+    return writers.keySet().stream().filter(copy -> copy.volume().equals(volume));
+  }
+
+  /**
+   * Checks whether a restored swarm may start a task on a machine without a row. Either only a late
+   * machine knows of the row, or the machine's copy is that of another service than the row's, and
+   * one of the two machines has missed a restore. The swarm then takes the copies for separate
+   * data.
+   */
+  boolean mayOverlook(Row row, String machine) {
+    String writer = latestWriters.get(row.copy());
+    boolean separate =
+        (lateNodes.hasBeenLate(machine) || lateNodes.hasBeenLate(row.machine()))
+            && writersOf(new Copy(row.volume(), machine)).stream()
+                .anyMatch(service -> !service.equals(writer));
+    return separate || lateNodes.mayOverlook(row, machine);
+  }
+
+  /** Checks whether a node may take a volume that has returned for one that a task has created. */
+  boolean mayCountAsReplaced(Copy copy) {
+    return preparedWithout.contains(copy);
+  }
+
+  boolean isOverlooked(Row row) {
+    return overlooked.contains(row);
+  }
+
+  /**
+   * Checks whether the leader may lack a record of a task's volume, because the node has been
+   * unable to report the start. An assignment records the volume, unless the task starts away from
+   * its data or was already waiting when a user released that volume.
+   */
+  boolean isUnknownToLeader(Task task) {
+    return (waitedAtRelease.contains(task.id()) || !rows.requires(task))
+        && task.state().isBefore(TaskState.STARTING);
+  }
+
+  /**
+   * Checks whether a follower may start on a copy although it requires rows that are elsewhere. It
+   * keeps to a copy that a job has written, and to a node that it got before the writer's slots
+   * changed. The swarm must then report the task.
+   */
+  boolean mayStayApart(TaskId task, Copy copy) {
+    return isOfJob(copy) || placedForOtherSlots.contains(task);
+  }
+
+  /**
+   * Checks whether {@code explain} may not say that a reader has started without a row. The reader
+   * only prefers its data and has started before the nodes had registered after a restore, or it
+   * has kept its copy while the row's copy was lost.
+   */
+  boolean mayNotReport(TaskId task, boolean requires, Copy copy, Row row) {
+    return (!requires && !lateNodes.haveAllRegistered())
+        || (mayStayApart(task, copy) && rows.lost.contains(row.copy()));
+  }
+
+  /** Checks whether the service that wrote a row is gone, and its successor has yet to start. */
+  private boolean isWriterGone(Row row) {
+    String writer = latestWriters.get(row.copy());
+    return writer != null && !exists(writer) && !rows.isWritten(row.volume(), row.slot());
+  }
+
+  private boolean exists(String service) {
+    return rows.view().in(rows.scope.scope()).serviceNamed(service) != null;
+  }
+
+  private boolean isOfJob(Copy copy) {
+    return rows.uses.stream()
+        .anyMatch(use -> use.access().job() && use.access().writable() && use.copy().equals(copy));
+  }
+
+  /**
+   * Checks whether the swarm may have placed a follower without regard to the copy with its rows.
+   */
+  boolean mayNotFollow(TaskId task, Access access, Copy home) {
+    return haveWaited.contains(task)
+        || placedForOtherSlots.contains(task)
+        || hasRival(home)
+        || rows.sim.cluster().machines().stream().anyMatch(lateNodes::hasBeenLate)
+        || (access.job() && access.writable() && lateNodes.hasRestored());
+  }
+
+  /**
+   * Checks whether a follower cannot tell a copy from another one. Either the copies have diverged,
+   * or different services have written to them, and one of those services no longer exists.
+   */
+  private boolean hasRival(Copy copy) {
+    Set<String> own = writersOf(copy);
+    return diverged.stream().anyMatch(other -> other.volume().equals(copy.volume()))
+        || writtenCopies(copy.volume())
+            .filter(other -> !other.equals(copy))
+            .map(this::writersOf)
+            .filter(others -> own.size() > 1 || !others.equals(own))
+            .flatMap(others -> Stream.concat(own.stream(), others.stream()))
+            .anyMatch(service -> !exists(service));
+  }
+
+  /**
+   * Checks whether the swarm may take a reader's copy for the data, although a row is elsewhere.
+   * The reader then gets no notice.
+   */
+  boolean maySeemCurrent(String machine, Row row) {
+    Copy here = new Copy(row.volume(), machine);
+    boolean onlyOfJob = isOfJob(here) && writersOf(here).size() == 1;
+    return rows.lost.contains(row.copy())
+        || lateNodes.hasBeenLate(row.machine())
+        || hasRival(row.copy())
+        || onlyOfJob
+        || isWriterGone(row);
+  }
+
+  /**
+   * Checks whether another slot has also written to a row's copy. Such a copy is still claimed, so
+   * only the record of its successor shows that the row's slot has left it.
+   */
+  boolean isInSharedCopy(Row row) {
+    return usesOf(row.copy())
+        .anyMatch(use -> use.access().writable() && use.access().slot() != row.slot());
+  }
+
+  /**
+   * Checks whether an accepted copy also holds data that another service has left for a row's slot.
+   */
+  boolean isReplacedBy(Copy accepted, Row row) {
+    String writer = latestWriters.get(row.copy());
+    return usesOf(accepted)
+        .map(Use::access)
+        .filter(access -> access.writable() && access.slot() == row.slot())
+        .anyMatch(access -> !access.service().equals(writer));
+  }
+
+  /** Checks whether a new service may take the slots of a former writer of one of its volumes. */
+  boolean mayResumeElsewhere(List<String> volumes) {
+    return volumes.size() > 1 && !released.isEmpty();
+  }
+
+  /**
+   * Checks whether several copies have been written, and one of their machines missed a restore.
+   */
+  boolean mayHaveDiverged(Access access) {
+    List<String> machines = writtenCopies(access.volume()).map(Copy::machine).toList();
+    return machines.size() > 1 && machines.stream().anyMatch(lateNodes::hasBeenLate);
+  }
+
+  /**
+   * Checks whether a user has given a task's rows up, but not another copy that its number used.
+   */
+  boolean hasLeftover(Access access) {
+    return released.contains(access.volume())
+        && rows.expected(access).isEmpty()
+        && formerUses.stream()
+            .filter(use -> use.access().volume().equals(access.volume()))
+            .filter(use -> use.access().slot() == access.slot())
+            .anyMatch(use -> usesOf(use.copy()).anyMatch(other -> other.access().writable()));
+  }
+}
