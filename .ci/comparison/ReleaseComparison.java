@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -45,7 +46,8 @@ import java.util.stream.Collectors;
  * <p>After each step, a run counts for each service the <em>good</em> tasks, which run the current
  * spec on all their rows. A task without volumes has all its rows. A job counts its runs that
  * started on all their rows. The comparison reports the first step of a seed at which the newer
- * version has fewer good tasks.
+ * version has fewer good tasks. It also reports the first step at which a service runs as many
+ * tasks as before on fewer nodes.
  */
 public final class ReleaseComparison {
   /** Records with {@code run FIRST COUNT FILE}, and compares with {@code compare FILE FILE}. */
@@ -74,6 +76,8 @@ public final class ReleaseComparison {
     INCOMPARABLE,
     /** Only the reader of two writers is worse off, because those writers are on other nodes. */
     PLACED_DIFFERENTLY,
+    /** No task is worse off, but a service depends on fewer nodes. */
+    ON_FEWER_NODES,
     WORSE
   }
 
@@ -85,11 +89,12 @@ public final class ReleaseComparison {
   }
 
   private static Verdict compare(List<Step> before, List<Step> after) {
+    boolean gathered = false;
     for (int i = 0; i < before.size(); i++) {
       Step former = before.get(i);
       Step latter = after.get(i);
       if (!latter.hit().equals(former.hit())) {
-        return Verdict.INCOMPARABLE;
+        return gathered ? Verdict.ON_FEWER_NODES : Verdict.INCOMPARABLE;
       }
       List<String> losers =
           former.good().keySet().stream()
@@ -103,21 +108,30 @@ public final class ReleaseComparison {
                 && losers.equals(List.of("shop_backup"))
                 && !latter.writers().equals(former.writers());
         Verdict verdict = placed ? Verdict.PLACED_DIFFERENTLY : Verdict.WORSE;
-        System.out.println(
-            "seed "
-                + latter.seed()
-                + " is "
-                + verdict
-                + ": fewer tasks of "
-                + losers
-                + " run on all their rows");
-        after.subList(0, i + 1).forEach(step -> System.out.println("    " + step.operation()));
-        System.out.println("    before: " + former.tasks());
-        System.out.println("    now:    " + latter.tasks());
+        report(verdict, "fewer tasks of " + losers + " run on all their rows", before, after, i);
         return verdict;
       }
+      List<String> narrower =
+          former.nodes().keySet().stream()
+              .filter(
+                  service ->
+                      latter.running().getOrDefault(service, 0) >= former.running().get(service))
+              .filter(service -> latter.nodes().get(service) < former.nodes().get(service))
+              .toList();
+      if (!gathered && !narrower.isEmpty()) {
+        gathered = true;
+        report(Verdict.ON_FEWER_NODES, narrower + " run on fewer nodes", before, after, i);
+      }
     }
-    return Verdict.AS_GOOD;
+    return gathered ? Verdict.ON_FEWER_NODES : Verdict.AS_GOOD;
+  }
+
+  private static void report(
+      Verdict verdict, String why, List<Step> before, List<Step> after, int step) {
+    System.out.println("seed " + after.get(step).seed() + " is " + verdict + ": " + why);
+    after.subList(0, step + 1).forEach(each -> System.out.println("    " + each.operation()));
+    System.out.println("    before: " + before.get(step).tasks());
+    System.out.println("    now:    " + after.get(step).tasks());
   }
 
   /**
@@ -127,6 +141,8 @@ public final class ReleaseComparison {
    *     and their results are comparable only as long as faults hit the same
    * @param writers the groups of writers that share a node
    * @param good the number of good tasks of each service
+   * @param running the number of running tasks of each service
+   * @param nodes the number of nodes on which each service runs
    * @param tasks where the tasks run, or why they wait
    */
   private record Step(
@@ -135,23 +151,39 @@ public final class ReleaseComparison {
       String hit,
       String writers,
       Map<String, Integer> good,
+      Map<String, Integer> running,
+      Map<String, Integer> nodes,
       String tasks) {
     String toLine() {
-      String counts =
-          good.entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
-      return String.join("\t", "" + seed, operation, hit, counts, writers, tasks);
+      return String.join(
+          "\t", "" + seed, operation, hit, writers, text(good), text(running), text(nodes), tasks);
+    }
+
+    private static String text(Map<String, Integer> counts) {
+      return counts.entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));
     }
 
     static Step parse(String line) {
       String[] fields = line.split("\t", -1);
-      Map<String, Integer> good = new TreeMap<>();
-      for (String count : fields[3].isEmpty() ? new String[0] : fields[3].split(" ", -1)) {
-        good.put(
+      return new Step(
+          Integer.parseInt(fields[0]),
+          fields[1],
+          fields[2],
+          fields[3],
+          counts(fields[4]),
+          counts(fields[5]),
+          counts(fields[6]),
+          fields[7]);
+    }
+
+    private static Map<String, Integer> counts(String text) {
+      Map<String, Integer> counts = new TreeMap<>();
+      for (String count : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
+        counts.put(
             count.substring(0, count.indexOf('=')),
             Integer.valueOf(count.substring(count.indexOf('=') + 1)));
       }
-      return new Step(
-          Integer.parseInt(fields[0]), fields[1], fields[2], fields[4], good, fields[5]);
+      return counts;
     }
   }
 
@@ -236,6 +268,8 @@ public final class ReleaseComparison {
                   hit,
                   rows.writers(),
                   rows.good(),
+                  rows.count(Task::id),
+                  rows.count(Task::nodeId),
                   rows.describe()));
         }
       }
@@ -507,6 +541,17 @@ public final class ReleaseComparison {
         }
       }
       return good;
+    }
+
+    /** Counts the distinct values of a property among the running tasks of each service. */
+    Map<String, Integer> count(Function<Task, Object> property) {
+      return running(task -> !view().specOf(task).mode().isJob()).stream()
+          .collect(
+              Collectors.groupingBy(
+                  this::serviceOf,
+                  TreeMap::new,
+                  Collectors.mapping(
+                      property, Collectors.collectingAndThen(Collectors.toSet(), Set::size))));
     }
 
     /** Describes the running tasks of a machine, and the slots of which it has rows. */
