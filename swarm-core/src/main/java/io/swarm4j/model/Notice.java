@@ -57,7 +57,15 @@ public record Notice(Kind kind, String subject, String text, String remedy) {
      *
      * @since 0.12.0
      */
-    PRIVATE_NETWORK_OPEN
+    PRIVATE_NETWORK_OPEN,
+
+    /**
+     * Several readers or tasks of a job run on the node of their volume's writer, although their
+     * service prefers to spread them.
+     *
+     * @since 0.12.0
+     */
+    GATHERED_AT_WRITER
   }
 
   /** Returns the notice as one line for users. */

@@ -4,6 +4,7 @@ import io.swarm4j.Diagnosis;
 import io.swarm4j.Doctor;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.explain.SpreadNotices;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Notice;
@@ -69,7 +70,8 @@ public record DoctorApi(Host host) implements Doctor {
     View view = host.known();
     List<Notice> notices =
         concat(
-            VolumeNotices.all(view),
+            concat(
+                VolumeNotices.all(view), SpreadNotices.all(view, host.placement().eligibility())),
             peers.stream()
                 .filter(Diagnosis::isHealthy)
                 .flatMap(each -> each.notices().stream())

@@ -373,7 +373,9 @@ public record Convergences(
 
   /** Returns the {@link #account} of a service, followed by the doctor's notices about it. */
   public ServiceAccount explanation(Service service) {
-    return account(service, VolumeNotices.of(view, service));
+    List<Notice> notices = new ArrayList<>(VolumeNotices.of(view, service));
+    notices.addAll(SpreadNotices.of(view, service, placement.eligibility()));
+    return account(service, notices);
   }
 
   /** Returns a service's status, with its task counts and problems. */
