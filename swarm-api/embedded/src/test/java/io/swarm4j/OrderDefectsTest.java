@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Shows that the random calls of {@link OrderedTransactionsTest} find writes that are reordered.
+ * Shows that the random calls of {@link OrderedTransactionsTest} find writes that are reordered,
+ * and removals that are hidden.
  */
 class OrderDefectsTest extends DefectsContract {
   /** Runs one sequence of random calls at a follower. */
@@ -37,6 +38,13 @@ class OrderDefectsTest extends DefectsContract {
                     .edit(
                         "internal.records.TransactCall",
                         "ordersLaterCalls && !host.state().isLeading()",
-                        "false"))));
+                        "false"))),
+        new Findings(
+            DefectSearch.test(
+                OrderedTransactionsTest.class.getName(),
+                "aWatchReportsTheSameRemovalsForABurstAsForSingleCalls"),
+            List.of(
+                named("a batch hides a removal (082ec3542)", 1)
+                    .edit("internal.records.CommitBatch", "earlier.addAll(own);", ""))));
   }
 }

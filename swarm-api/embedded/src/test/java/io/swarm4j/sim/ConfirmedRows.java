@@ -268,6 +268,12 @@ final class ConfirmedRows {
           forgetSharedCopies(access.volume);
         }
         rows.removeAll(lacking);
+        // The readers that have arrived before the writer now see its rows.
+        running(machine).stream()
+            .filter(other -> accesses(other).stream().allMatch(Access::follows))
+            .filter(
+                other -> accesses(other).stream().anyMatch(its -> its.volume.equals(access.volume)))
+            .forEach(losses::remove);
         // A job keeps a copy once it has shared that copy with the writer.
         uses.stream()
             .filter(use -> use.access.job && use.access.writable)
@@ -539,7 +545,7 @@ final class ConfirmedRows {
         .filter(ownedByJobs::contains)
         .forEach(use -> ownedByJobs.add(new Use(use.access, to)));
     created.add(new Copy(volume, to));
-    limits.moved(new Copy(volume, from), new Copy(volume, to));
+    limits.accepted(new Copy(volume, to));
     lost.remove(new Copy(volume, to));
     accepted.remove(new Copy(volume, from));
     accepted.add(new Copy(volume, to));

@@ -92,6 +92,7 @@ class ConfirmedRowsTest {
     "RESTORES, 1985, the copy of a service that a restore had lost got no notice",
     "RESTORES_WITH_NEIGHBORS, 4884, a job's claim hid that a service had left the copy",
     "LATE_NODES, 15317, a node noted a new volume only a minute later, because another task waited",
+    "LATE_NODES, 30672, a further restore took one of two diverged copies for outdated",
     "LATE_NODES, 1354, a removed service kept its claim on a copy that the data had left",
     "LATE_NODES, 2476, a claim of the backup stayed on a copy that it had left",
     "LATE_NODES, 4506, a copy that a late node had reported after the backup counted as released",

@@ -24,6 +24,12 @@ import java.util.stream.Stream;
  * the disks, the tasks and the users' requests.
  */
 final class KnownLimits {
+  private record Slot(String volume, int number) {
+    static Slot of(Row row) {
+      return new Slot(row.volume(), row.slot());
+    }
+  }
+
   final LateNodes lateNodes;
   private final ConfirmedRows rows;
 
@@ -35,7 +41,7 @@ final class KnownLimits {
   /** The services and jobs that have ever been assigned each copy for writing. */
   private final Map<Copy, Set<String>> writers = new HashMap<>();
 
-  private final Map<Copy, String> latestWriters = new HashMap<>();
+  private final Map<Slot, String> latestWriters = new HashMap<>();
 
   /** The rows that a restored swarm has overlooked, until a user decides about them. */
   private final List<Row> overlooked = new ArrayList<>();
@@ -46,8 +52,7 @@ final class KnownLimits {
   /** The copies that have diverged, because a writer has started before a node had registered. */
   private final Set<Copy> diverged = new HashSet<>();
 
-  /** The volumes of which a user has given up a copy. */
-  private final Set<String> released = new HashSet<>();
+  private boolean hasReleased;
 
   /** The copies that were missing when a task that only prefers its data was prepared. */
   private final Set<Copy> preparedWithout = new HashSet<>();
@@ -106,7 +111,7 @@ final class KnownLimits {
   void writerStarted(Use use, boolean requires, List<Row> lacking, boolean excused) {
     Access access = use.access();
     Set<Integer> found = rows.content(use.machine(), access.volume());
-    latestWriters.put(use.copy(), access.service());
+    latestWriters.put(new Slot(access.volume(), access.slot()), access.service());
     overlooked.removeIf(row -> found.contains(row.id()) && row.slot() == access.slot());
     if (excused) {
       overlooked.addAll(lacking);
@@ -131,7 +136,7 @@ final class KnownLimits {
     overlooked.removeIf(row -> row.copy().equals(copy));
     diverged.remove(copy);
     preparedWithout.remove(copy);
-    released.add(copy.volume());
+    hasReleased = true;
     lateNodes.givenUp(copy);
     rows.view().tasksOn(rows.sim.cluster().node(copy.machine())).stream()
         .filter(TaskWaits::isWaitingForVolume)
@@ -147,8 +152,7 @@ final class KnownLimits {
     return revived;
   }
 
-  void moved(Copy from, Copy to) {
-    latestWriters.compute(to, (copy, former) -> latestWriters.get(from));
+  void accepted(Copy to) {
     overlooked.removeIf(row -> row.volume().equals(to.volume()) && !lateNodes.isHidden(row));
   }
 
@@ -176,7 +180,7 @@ final class KnownLimits {
    * data.
    */
   boolean mayOverlook(Row row, String machine) {
-    String writer = latestWriters.get(row.copy());
+    String writer = latestWriters.get(Slot.of(row));
     boolean separate =
         (lateNodes.hasBeenLate(machine) || lateNodes.hasBeenLate(row.machine()))
             && writersOf(new Copy(row.volume(), machine)).stream()
@@ -190,7 +194,7 @@ final class KnownLimits {
   }
 
   boolean isOverlooked(Row row) {
-    return overlooked.contains(row);
+    return overlooked.contains(row) || diverged.contains(row.copy());
   }
 
   /**
@@ -224,8 +228,12 @@ final class KnownLimits {
 
   /** Checks whether the service that wrote a row is gone, and its successor has yet to start. */
   private boolean isWriterGone(Row row) {
-    String writer = latestWriters.get(row.copy());
+    String writer = latestWriters.get(Slot.of(row));
     return writer != null && !exists(writer) && !rows.isWritten(row.volume(), row.slot());
+  }
+
+  private boolean isAnyLate() {
+    return rows.sim.cluster().machines().stream().anyMatch(lateNodes::hasBeenLate);
   }
 
   private boolean exists(String service) {
@@ -244,7 +252,7 @@ final class KnownLimits {
     return haveWaited.contains(task)
         || placedForOtherSlots.contains(task)
         || hasRival(home)
-        || rows.sim.cluster().machines().stream().anyMatch(lateNodes::hasBeenLate)
+        || isAnyLate()
         || (access.job() && access.writable() && lateNodes.hasRestored());
   }
 
@@ -287,19 +295,20 @@ final class KnownLimits {
   }
 
   /**
-   * Checks whether an accepted copy also holds data that another service has left for a row's slot.
+   * Checks whether an accepted copy also has a claim for a row's slot, because another service has
+   * left it there or the copies have diverged.
    */
   boolean isReplacedBy(Copy accepted, Row row) {
-    String writer = latestWriters.get(row.copy());
+    String writer = latestWriters.get(Slot.of(row));
     return usesOf(accepted)
         .map(Use::access)
         .filter(access -> access.writable() && access.slot() == row.slot())
-        .anyMatch(access -> !access.service().equals(writer));
+        .anyMatch(access -> isAnyLate() || !access.service().equals(writer));
   }
 
   /** Checks whether a new service may take the slots of a former writer of one of its volumes. */
   boolean mayResumeElsewhere(List<String> volumes) {
-    return volumes.size() > 1 && !released.isEmpty();
+    return hasReleased && (volumes.size() > 1 || isAnyLate());
   }
 
   /**
@@ -311,11 +320,11 @@ final class KnownLimits {
   }
 
   /**
-   * Checks whether a user has given a task's rows up, but not another copy that its number used.
+   * Checks whether a task has no rows, but its slot number has used a copy that has been written
+   * and not given up.
    */
   boolean hasLeftover(Access access) {
-    return released.contains(access.volume())
-        && rows.expected(access).isEmpty()
+    return rows.expected(access).isEmpty()
         && formerUses.stream()
             .filter(use -> use.access().volume().equals(access.volume()))
             .filter(use -> use.access().slot() == access.slot())

@@ -46,7 +46,9 @@ final class LastingWaits {
     DECISION_LOST_IN_RESTORE,
     /** Several copies have been written, and a machine with one of them has missed a restore. */
     DIVERGED_COPIES,
-    /** A user has given the task's rows up, but not an older copy that its slot number has used. */
+    /**
+     * The task has no rows, but its slot number has used a written copy that nobody has given up.
+     */
     LEFTOVER_COPY
   }
 

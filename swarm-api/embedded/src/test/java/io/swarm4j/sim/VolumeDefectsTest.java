@@ -45,8 +45,6 @@ class VolumeDefectsTest extends DefectsContract {
                   "!hasRunOn(state, task, name)"),
           named("a start without data is not recorded (38e22aa7c)", 38)
               .edit("orchestrator.VolumeKeeper", "&& !isSuperseded(tx, task, started)", ""),
-          named("only one of two diverged copies is doubted (567f7fb7a)", 399)
-              .edit(RECOVERY, "diverged.add(slot);", ""),
           named("a task gets a home before the nodes report after a restore (dc1e3b5ed)", 1785)
               .edit(RECOVERY, "DataPolicies.isRequired(state, task) ||", "")
               .edit(
@@ -93,7 +91,32 @@ class VolumeDefectsTest extends DefectsContract {
           named("a withdrawn task starts again beside its container (41558d410)", 808)
               .edit("agent.Agent", "run == null && withdrawnWriters.contains(task.id())", "false"),
           named("the copy of a service that a restore has lost gets no notice (67a26ce24)", 1985)
-              .edit("volume.internal.UnusedCopies", "|| standsInFor(state, copy, other)", ""));
+              .edit("volume.internal.UnusedCopies", "|| standsInFor(state, copy, other)", ""),
+          named("a second restore takes a newer copy for a diverged one (2dd226b25)", 1880)
+              .edit(RECOVERY, "facts -> facts.withRecovered(0)", "facts -> facts"),
+          named("the late report of a task's end removes a doubt (2dd226b25)", 825)
+              .edit(
+                  "volume.internal.VolumeClaims",
+                  "task.state().isTerminal() ||",
+                  "(!atHome && task.state().isTerminal()) ||"));
+
+  private static final List<PlantedDefect> WITH_LATE_NODES =
+      List.of(
+          named("only one of two diverged copies is doubted (567f7fb7a)", 68)
+              .edit(RECOVERY, "diverged.add(slot);", ""),
+          named("giving up one diverged copy gives up the other (2dd226b25)", 68)
+              .edit("volume.internal.VolumeCatalog", "DivergedCopies.passOn(tx, volume);", ""),
+          named("another slot removes the doubt about a diverged copy (2dd226b25)", 445)
+              .edit("volume.internal.VolumeClaims", ".withDoubts(former.divergences())", ""),
+          named("a copy that a late node reported counts as released (2dd226b25)", 4506)
+              .edit(RECOVERY, "lost -> lost.contains(since)", "lost -> false"),
+          named("a node notes a new volume only a minute later (ac5af076f)", 15317)
+              .edit("agent.VolumeInventory", "|| startedOn.contains(volume)", ""));
+
+  private static final List<PlantedDefect> BESIDE_JOBS =
+      List.of(
+          named("a job's claim hides that a service has left a copy (2dd226b25)", 4884)
+              .edit(RECOVERY, "entry.facts().useBy(claim) != null", "false"));
 
   /** Runs {@link DatabaseOperations} without and with the database's neighbors. */
   public static final class Rows implements DefectSearch.Checker {
@@ -118,11 +141,30 @@ class VolumeDefectsTest extends DefectsContract {
   public static final class Restores implements DefectSearch.Checker {
     @Override
     public List<String> check(int seed, Path folder) {
-      try (DatabaseOperations operations =
-          new DatabaseOperations(seed, 1, false).withFrequentRestores()) {
-        operations.run();
-        return operations.rows.flaws.entrySet().stream().map(Object::toString).toList();
-      }
+      return flawsOf(RowsMode.RESTORES, seed);
+    }
+  }
+
+  /** Runs {@link RowsMode#RESTORES_WITH_NEIGHBORS}. */
+  public static final class RestoresWithNeighbors implements DefectSearch.Checker {
+    @Override
+    public List<String> check(int seed, Path folder) {
+      return flawsOf(RowsMode.RESTORES_WITH_NEIGHBORS, seed);
+    }
+  }
+
+  /** Runs {@link RowsMode#LATE_NODES}. */
+  public static final class RestoresWithLateNodes implements DefectSearch.Checker {
+    @Override
+    public List<String> check(int seed, Path folder) {
+      return flawsOf(RowsMode.LATE_NODES, seed);
+    }
+  }
+
+  private static List<String> flawsOf(RowsMode mode, int seed) {
+    try (DatabaseOperations operations = mode.open(seed, 1)) {
+      operations.run();
+      return operations.rows.flaws.entrySet().stream().map(Object::toString).toList();
     }
   }
 
@@ -141,6 +183,8 @@ class VolumeDefectsTest extends DefectsContract {
     return List.of(
         new Findings(new Rows(), DEFECTS),
         new Findings(new Outages(), IN_OUTAGES),
-        new Findings(new Restores(), IN_RESTORES));
+        new Findings(new Restores(), IN_RESTORES),
+        new Findings(new RestoresWithNeighbors(), BESIDE_JOBS),
+        new Findings(new RestoresWithLateNodes(), WITH_LATE_NODES));
   }
 }

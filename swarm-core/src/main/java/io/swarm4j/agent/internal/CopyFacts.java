@@ -95,6 +95,13 @@ public record CopyFacts(
     return diverged;
   }
 
+  /** Returns these facts with the doubt that a slot's data is outdated, unless it has diverged. */
+  public CopyFacts outdated(int slot) {
+    Map<Integer, Doubt> all = new TreeMap<>(doubts);
+    all.putIfAbsent(slot, Doubt.OUTDATED);
+    return withDoubts(all);
+  }
+
   /** Returns these facts without the doubt that a slot's data is outdated. */
   public CopyFacts notOutdated(int slot) {
     Map<Integer, Doubt> others = new TreeMap<>(doubts);

@@ -453,7 +453,7 @@ public final class VolumeClaims {
         .stream()
             .filter(VolumeCopies.of(tx, copy)::isWriter)
             .allMatch(claim -> tx.in(copy.scope()).serviceNamed(claim.service()) == null)) {
-      VolumeCopies.doubt(tx, copy, slot, CopyFacts.Doubt.OUTDATED);
+      VolumeCopies.update(tx, copy, facts -> facts.outdated(slot));
     }
   }
 
