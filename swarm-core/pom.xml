@@ -23,6 +23,7 @@
     -->
     <former.factories>
       io.swarm4j.model.ClusterSpec:18
+      io.swarm4j.model.ContainerSpec:31
       io.swarm4j.model.JobPolicy:6
       io.swarm4j.model.ClusterSpec:19
       io.swarm4j.model.NodeDescription:11

@@ -11,6 +11,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.TaskStatus.EndCause;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.internal.Failures;
 import java.time.Duration;
@@ -93,7 +94,17 @@ final class FinalStatus {
                       node,
                       "the container has exited unseen, and its engine or machine has restarted");
         };
-    return cause == EndCause.ITSELF ? status : status.withEndCause(cause);
+    if (cause != EndCause.ITSELF) {
+      return status.withEndCause(cause);
+    }
+    // A server exits with 0 on docker stop. The wait for a compose file must not count that.
+    boolean mayBeStopped =
+        facts.beforeAdoption()
+            && status.state() == TaskState.COMPLETE
+            && spec != null
+            && ComposeProject.includes(spec)
+            && !spec.mode().isJob();
+    return mayBeStopped ? status.withEndCause(EndCause.UNKNOWN) : status;
   }
 
   private static TaskStatus lost(TaskStatus last, Instant now, NodeId node, String why) {

@@ -609,6 +609,7 @@ final class TaskRun {
     TaskStatus end =
         FinalStatus.exited(last, loop.now(), exit, endFacts(), agent.node(), assignment);
     if (end.endCause() == TaskStatus.EndCause.UNKNOWN
+        && endFacts().restartedUnseen()
         && end.state() != TaskState.SHUTDOWN
         && !assignment().task().state().isTerminal()) {
       LOG.warn(

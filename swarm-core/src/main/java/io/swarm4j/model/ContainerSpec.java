@@ -65,6 +65,10 @@ import org.jspecify.annotations.Nullable;
  *     list for alphabetical order. The order is kept for clients that compare specs
  * @param oomScoreAdj the adjustment of the kernel's out-of-memory score, from -1000 to 1000. A task
  *     with a higher value is killed sooner, and the default is 0
+ * @param platform the platform for which a container's image is pulled and run, such as {@code
+ *     linux/amd64}, or null for that of the engine. Since 0.12.0
+ * @param pull true to pull the image before each task, false never to pull it, or null to leave
+ *     that to the node. A node whose pull policy is {@code NEVER} pulls nothing. Since 0.12.0
  */
 @RecordBuilder
 public record ContainerSpec(
@@ -98,7 +102,9 @@ public record ContainerSpec(
     @SinceLevel(2) @Nullable HealthTimes healthTimes,
     List<String> hiddenEnv,
     List<String> envOrder,
-    @SinceLevel(2) int oomScoreAdj)
+    @SinceLevel(2) int oomScoreAdj,
+    @SinceLevel(12) @Nullable String platform,
+    @SinceLevel(12) @Nullable Boolean pull)
     implements ContainerSpecBuilder.With {
 
   /**
@@ -220,7 +226,7 @@ public record ContainerSpec(
   }
 
   /**
-   * Creates and validates a container spec. Null lists and maps are treated as empty.
+   * Creates a spec for the platform of the engine and the pull policy of the node.
    *
    * @param image the image reference in the form {@code name[:tag][@digest]}, which the node's
    *     runtime resolves
@@ -265,6 +271,123 @@ public record ContainerSpec(
    * @throws InvalidSpecException if the image is missing or malformed, another value is invalid, or
    *     a list contains duplicates
    * @since 0.2.0
+   */
+  public ContainerSpec(
+      String image,
+      List<String> command,
+      List<String> args,
+      Map<String, String> env,
+      Map<String, String> labels,
+      @Nullable String hostname,
+      @Nullable String workingDir,
+      @Nullable String user,
+      List<String> groups,
+      boolean tty,
+      boolean openStdin,
+      boolean readOnly,
+      @Nullable Boolean init,
+      @Nullable String stopSignal,
+      @Nullable Duration stopGracePeriod,
+      @Nullable HealthCheck health,
+      @Nullable Probes probes,
+      List<Mount> mounts,
+      List<SecretReference> secrets,
+      List<ConfigReference> configs,
+      Map<String, String> hosts,
+      @Nullable DnsConfig dns,
+      List<Integer> exposedPorts,
+      Map<String, String> sysctls,
+      Privileges privileges,
+      List<Ulimit> ulimits,
+      List<HostAddress> moreHosts,
+      @Nullable HealthTimes healthTimes,
+      List<String> hiddenEnv,
+      List<String> envOrder,
+      int oomScoreAdj) {
+    this(
+        image,
+        command,
+        args,
+        env,
+        labels,
+        hostname,
+        workingDir,
+        user,
+        groups,
+        tty,
+        openStdin,
+        readOnly,
+        init,
+        stopSignal,
+        stopGracePeriod,
+        health,
+        probes,
+        mounts,
+        secrets,
+        configs,
+        hosts,
+        dns,
+        exposedPorts,
+        sysctls,
+        privileges,
+        ulimits,
+        moreHosts,
+        healthTimes,
+        hiddenEnv,
+        envOrder,
+        oomScoreAdj,
+        null,
+        null);
+  }
+
+  /**
+   * Creates and validates a container spec. Null lists and maps are treated as empty.
+   *
+   * @param image the image reference in the form {@code name[:tag][@digest]}, which the node's
+   *     runtime resolves
+   * @param command the command that replaces the image's entry point, or an empty list to keep the
+   *     entry point
+   * @param args the arguments that replace those of the image, or an empty list to keep them
+   * @param env the environment variables, whose values may be {@linkplain Template templates}
+   * @param labels the labels of the container, which are separate from those of the service
+   * @param hostname the host name inside the task, which may be a template, or null for the default
+   * @param workingDir the working directory inside the task, or null for the default
+   * @param user the name or id of the user, optionally as {@code user:group}, or null for the
+   *     default
+   * @param groups the supplementary groups of the user
+   * @param tty whether a terminal is allocated
+   * @param openStdin whether standard input stays open
+   * @param readOnly whether the root file system is read-only
+   * @param init whether a small init process reaps child processes, or null for the runtime's
+   *     default
+   * @param stopSignal the name or number of the signal that asks the task to stop, or null for the
+   *     image's signal or SIGTERM
+   * @param stopGracePeriod the time between the stop signal and the forced kill, or null for 10
+   *     seconds
+   * @param health the Docker-style health check, or null to use the image's check
+   * @param probes separate startup, readiness and liveness checks in addition to {@code health}, or
+   *     null for none
+   * @param mounts the mounts, which must have distinct targets
+   * @param secrets the secrets that the task can read
+   * @param configs the configs that the task can read
+   * @param hosts extra entries for the task's hosts file, from host name to address
+   * @param dns the DNS resolver settings, or null for those of the swarm
+   * @param exposedPorts the TCP ports that the program listens on, in addition to those that its
+   *     image declares
+   * @param sysctls the kernel parameters to set in the task's namespaces
+   * @param privileges the capabilities, devices and other privileges of the task, or null for none
+   * @param ulimits the process resource limits, which must have distinct names
+   * @param moreHosts additional addresses for host names that occur in {@code hosts}
+   * @param healthTimes overrides for the timing of the image's health check, or null for none
+   * @param hiddenEnv the names of the image's environment variables that the task must not receive
+   * @param envOrder the names of the environment variables in the order of the request, or an empty
+   *     list for alphabetical order
+   * @param oomScoreAdj the adjustment of the kernel's out-of-memory score, from -1000 to 1000
+   * @param platform the platform of the image, or null for that of the engine
+   * @param pull whether to pull the image before each task, or null to leave that to the node
+   * @throws InvalidSpecException if the image is missing or malformed, another value is invalid, or
+   *     a list contains duplicates
+   * @since 0.12.0
    */
   public ContainerSpec {
     command = Copies.list(command);
@@ -322,6 +445,11 @@ public record ContainerSpec(
     }
     check.that(
         oomScoreAdj >= -1000 && oomScoreAdj <= 1000, "oomScoreAdj", oomScoreAdj, "-1000 to 1000");
+    check.that(
+        platform == null || platform.matches("[\\w.-]{1,32}(/[\\w.-]{1,32}){0,2}"),
+        "platform",
+        platform,
+        "a platform such as linux/amd64");
     for (int port : exposedPorts) {
       check.that(port >= 1 && port <= 65535, "exposedPorts", port, "1 to 65535");
     }

@@ -55,7 +55,9 @@ public record TaskStatus(
     OTHER_CLIENT,
     /** The task's machine or engine has shut down, or its node was lost. */
     SHUTDOWN,
-    /** The task has exited unseen, in a way that a later restart of its engine could explain. */
+    /**
+     * The task has exited unseen, in a way that a stop or a restart of its engine could explain.
+     */
     UNKNOWN
   }
 

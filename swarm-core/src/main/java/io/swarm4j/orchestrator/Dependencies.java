@@ -12,12 +12,14 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,7 +100,21 @@ final class Dependencies {
     Predicate<Task> settled =
         reached.or(task -> task.state().isTerminal()).or(TaskWaits::isUnschedulable);
     return state.slotsOf(service.id()).stream()
-        .allMatch(slot -> state.tasksIn(service.id(), slot).stream().anyMatch(settled));
+        .allMatch(slot -> sinceLastLoss(state.tasksIn(service.id(), slot)).anyMatch(settled));
+  }
+
+  /**
+   * Returns the tasks of a slot that are newer than its last reboot or similar loss, after which
+   * services must start in order again. The slot of a lost node may get no further task.
+   */
+  private static Stream<Task> sinceLastLoss(List<Task> slot) {
+    long loss =
+        slot.stream()
+            .filter(task -> TaskEnds.endedWithNode(task) && task.slot() instanceof SlotKey.Numbered)
+            .mapToLong(Task::generation)
+            .max()
+            .orElse(Long.MIN_VALUE);
+    return slot.stream().filter(task -> task.generation() > loss);
   }
 
   static boolean isMet(State state, Dependency dependency) {
@@ -171,7 +187,15 @@ final class Dependencies {
             .allMatch(
                 slot ->
                     state.tasksIn(service.id(), slot).stream()
+                        .filter(task -> isCurrent(state, service, task))
                         .anyMatch(task -> isCompletionOf(service, task)));
+  }
+
+  /** Checks whether a completion counts. Under Compose, a changed migration must run again. */
+  private static boolean isCurrent(State state, Service service, Task task) {
+    return !ComposeProject.includes(service.spec())
+        || service.job() != null
+        || !OutdatedTasks.isOutdated(state, service, task);
   }
 
   private static boolean isCompletionOf(Service service, Task task) {

@@ -198,9 +198,16 @@ public final class RestartSupervisor implements Reconciler {
       starts.placed(tx, task);
       takeovers.consider(tx, task);
     }
-    if (removed && tx.tasksIn(task.serviceId(), task.slot()).isEmpty()) {
+    if (removed ? tx.tasksIn(task.serviceId(), task.slot()).isEmpty() : startsAfresh(tx, task)) {
       histories.forgetSlot(task);
     }
+  }
+
+  /**
+   * Checks whether a slot with Compose's meaning gets all attempts again, as its container would.
+   */
+  private static boolean startsAfresh(State state, Task task) {
+    return TaskEnds.isStartedAgain(task.status()) && ComposeProject.includes(state.specOf(task));
   }
 
   /**

@@ -8,10 +8,19 @@ package io.swarm4j.agent.internal;
  * @param restartedUnseen whether the exit was not seen, and the engine or machine has provably
  *     restarted since the program last ran
  * @param stopSignal the number of the program's stop signal
+ * @param beforeAdoption whether the program had exited before the node's process began to watch it
  */
-public record EndFacts(Stop stop, boolean restartedUnseen, int stopSignal) {
+public record EndFacts(Stop stop, boolean restartedUnseen, int stopSignal, boolean beforeAdoption) {
   /** The facts about a program that nobody is known to have disturbed. */
   public static final EndFacts NONE = new EndFacts(Stop.NONE, false, 0);
+
+  public EndFacts(Stop stop, boolean restartedUnseen, int stopSignal) {
+    this(stop, restartedUnseen, stopSignal, false);
+  }
+
+  public EndFacts withBeforeAdoption(boolean unwatched) {
+    return new EndFacts(stop, restartedUnseen, stopSignal, unwatched);
+  }
 
   /** The sender of a signal that has ended a program. */
   public enum Stop {

@@ -40,6 +40,7 @@ public final class Disclosure {
           "ServiceSpec.name",
           "ServiceSpec.leftOut",
           "ContainerSpec.image",
+          "ContainerSpec.platform",
           "ContainerSpec.stopSignal",
           "ContainerSpec.hiddenEnv",
           "ContainerSpec.envOrder",

@@ -70,7 +70,7 @@ public final class TaskEnds {
    * Returns whether the task was rejected, or failed for a reason other than the loss of its node.
    */
   public static boolean isOwnFailure(Task task) {
-    return task.state() == TaskState.REJECTED
+    return (task.state() == TaskState.REJECTED && !isStartedAgain(task.status()))
         || (task.state() == TaskState.FAILED && !endedWithNode(task));
   }
 
@@ -102,7 +102,7 @@ public final class TaskEnds {
 
   /**
    * Returns whether an ended task is to be replaced because an operator has started its container
-   * again.
+   * again, or has deployed its compose file again.
    */
   public static boolean isStartedAgain(TaskStatus status) {
     return status.state().isTerminal()

@@ -155,9 +155,7 @@ final class StartConditions {
   /** Returns the stopping tasks on a task's node from which the task takes a volume over. */
   private static List<TaskId> formerWriters(State state, Task task, VolumeName name) {
     boolean job = name.spec().mode().isJob() && task.slot() instanceof SlotKey.Numbered;
-    if (!job && name.spec().effectiveUpdate().order() == UpdateOrder.START_FIRST) {
-      return List.of();
-    }
+    boolean overlaps = !job && name.spec().effectiveUpdate().order() == UpdateOrder.START_FIRST;
     return state.tasksOn(Objects.requireNonNull(task.nodeId())).stream()
         .filter(
             other ->
@@ -168,7 +166,7 @@ final class StartConditions {
         .filter(
             other ->
                 other.serviceId().equals(task.serviceId())
-                    ? succeeds(task, other)
+                    ? !overlaps && succeeds(task, other)
                     : hasLeft(state, other, name) && (job || !hasRunOn(state, task, name)))
         .map(Task::id)
         .sorted()
