@@ -8,7 +8,11 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDiscovery;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.image.ImageRecords;
+import io.swarm4j.docker.internal.server.DeploymentEngine;
+import io.swarm4j.docker.internal.server.ManagedContainers;
+import io.swarm4j.docker.internal.server.SlotRecords;
 import io.swarm4j.docker.internal.server.SwarmOnEngine;
+import io.swarm4j.internal.ApplicationEngine;
 import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.ContainerRuntimes.Application;
 import io.swarm4j.internal.PacketFaults;
@@ -19,7 +23,9 @@ import io.swarm4j.time.Time;
 import io.swarm4j.time.internal.Callbacks;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -56,9 +62,13 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
         earlier.isEmpty()
             ? new ImageRecords(swarm.dataDirectory(), swarm.nodes())
             : ((OfSwarm) earlier.get(0)).records;
+    SlotRecords slots =
+        earlier.isEmpty()
+            ? new SlotRecords(swarm.dataDirectory())
+            : ((OfSwarm) earlier.get(0)).slots;
     DockerRuntime.Builder builder = builder(swarm.time());
     builder.shareImageRecord(records);
-    return new OfSwarm(builder, swarm.time(), swarm.dataDirectory() != null, records);
+    return new OfSwarm(builder, swarm.time(), swarm.dataDirectory() != null, records, slots);
   }
 
   /** The runtimes of one embedded swarm. This class is thread-safe after {@link #begin}. */
@@ -67,6 +77,8 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
     private final Time time;
     private final boolean lasting;
     private final ImageRecords records;
+    private final SlotRecords slots;
+    private final List<ManagedContainers> nodes = new CopyOnWriteArrayList<>();
 
     /** The connection that is opened while the managers start, until the first node takes it. */
     private final AtomicReference<@Nullable CompletableFuture<EngineConnection>> early =
@@ -74,8 +86,14 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
 
     private volatile @Nullable SwarmOnEngine swarm;
 
-    OfSwarm(DockerRuntime.Builder builder, Time time, boolean lasting, ImageRecords records) {
+    OfSwarm(
+        DockerRuntime.Builder builder,
+        Time time,
+        boolean lasting,
+        ImageRecords records,
+        SlotRecords slots) {
       this.records = records;
+      this.slots = slots;
       this.builder = builder;
       this.time = time;
       this.lasting = lasting;
@@ -92,7 +110,7 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
     @Override
     public void begin(
         Supplier<View> views, @Nullable PortMap ports, @Nullable PacketFaults faults) {
-      swarm = new SwarmOnEngine(lasting, views, ports == null ? null : PortRoutes.of(ports));
+      swarm = new SwarmOnEngine(lasting, views, ports == null ? null : PortRoutes.of(ports), slots);
       await(Objects.requireNonNull(early.get(), "connect has not been called"));
     }
 
@@ -134,7 +152,22 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
               failure);
         }
       }
+      nodes.removeIf(each -> !each.isOpen());
+      nodes.add(runtime.managed());
       return runtime;
+    }
+
+    @Override
+    public Optional<ApplicationEngine> engine() {
+      return nodes.stream()
+          .filter(ManagedContainers::isOpen)
+          .findFirst()
+          .map(DeploymentEngine::new);
+    }
+
+    @Override
+    public void prepareToClose() {
+      slots.end();
     }
 
     @Override

@@ -41,6 +41,7 @@ import io.swarm4j.docker.internal.server.StartFailures;
 import io.swarm4j.docker.internal.server.SwarmOnEngine;
 import io.swarm4j.docker.internal.server.TaskFiles;
 import io.swarm4j.docker.internal.server.TransientObjects;
+import io.swarm4j.docker.internal.server.UnnamedVolumes;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
@@ -158,6 +159,7 @@ public final class DockerRuntime implements Runtime {
     this.signals = newRetryQueue(builder);
     this.inspections = newRetryQueue(builder);
     this.removalCalls = newRetryQueue(builder);
+    UnnamedVolumes unnamed = new UnnamedVolumes(tools, swarm);
     this.server =
         new ServerTools(
             tools,
@@ -175,7 +177,8 @@ public final class DockerRuntime implements Runtime {
             new BlockingRetries(watch, time.newChance()),
             signals,
             inspections,
-            new ContainerRemovals(tools.onEngine()::remove, removalCalls, loop),
+            new ContainerRemovals(unnamed::removeContainer, removalCalls, loop),
+            unnamed,
             files,
             networks,
             startFailures,
@@ -190,7 +193,8 @@ public final class DockerRuntime implements Runtime {
                 pulled,
                 builder.imageLimits,
                 new ImageDisk(engine, description),
-                new ImageCollector.TaskContainers(managed::knows, tools.onEngine()::remove));
+                new ImageCollector.TaskContainers(managed::knows, unnamed::removeContainer));
+    unnamed.start();
     watch.start();
     if (collector != null) {
       loop.schedule(DISK_CHECK, this::checkDisk);
@@ -499,6 +503,7 @@ public final class DockerRuntime implements Runtime {
   private void release() {
     released.complete(List.of());
     watch.close();
+    server.unnamed().close();
     server.networks().close();
     if (transients != null) {
       transients.close(!managed.tasks().isEmpty() || watch.outage().isPresent());

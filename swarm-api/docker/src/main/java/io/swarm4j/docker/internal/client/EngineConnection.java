@@ -352,10 +352,14 @@ public final class EngineConnection implements AutoCloseable {
   public String create(CreateContainerCmd command, Map<String, ContainerNetwork> networks) {
     ObjectNode body = COMMANDS.valueToTree(command);
     body.putObject("NetworkingConfig").set("EndpointsConfig", COMMANDS.valueToTree(networks));
+    String platform = command.getPlatform();
     Request request =
         Request.builder()
             .method(Request.Method.POST)
-            .path("/containers/create?name=" + URLEncoder.encode(command.getName(), UTF_8))
+            .path(
+                "/containers/create?name="
+                    + URLEncoder.encode(command.getName(), UTF_8)
+                    + (platform == null ? "" : "&platform=" + URLEncoder.encode(platform, UTF_8)))
             .putHeader("Content-Type", "application/json")
             .bodyBytes(body.toString().getBytes(UTF_8))
             .build();

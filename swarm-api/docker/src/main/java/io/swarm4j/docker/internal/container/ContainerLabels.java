@@ -75,7 +75,7 @@ public final class ContainerLabels {
    * Returns the labels that record the task's scope on its containers and volumes. The map is empty
    * for the default scope.
    */
-  static Map<String, String> ofScope(TaskContext context) {
+  public static Map<String, String> ofScope(TaskContext context) {
     return context.scope() == null
         ? Map.of()
         : Map.of(SCOPE, context.task().scope(), SCOPE_ID, context.scope().toString());

@@ -76,6 +76,9 @@ public record ContainerPlan(
     if (spec.hostname() != null || !networks.mode().equals("host")) {
       command.withHostName(ContainerHostName.of(context.hostname(), spec.hostname() != null));
     }
+    if (spec.platform() != null) {
+      command.withPlatform(spec.platform());
+    }
     if (!spec.command().isEmpty()) {
       command.withEntrypoint(spec.command());
     }

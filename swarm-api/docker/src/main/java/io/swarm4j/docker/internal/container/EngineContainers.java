@@ -154,8 +154,13 @@ public record EngineContainers(EngineConnection engine) {
    * container existed.
    */
   public boolean remove(String id) {
+    return remove(id, true);
+  }
+
+  /** Force-removes a container, and returns whether the container existed. */
+  public boolean remove(String id, boolean withVolumes) {
     try {
-      engine.calls().removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
+      engine.calls().removeContainerCmd(id).withForce(true).withRemoveVolumes(withVolumes).exec();
       return true;
     } catch (RuntimeException failure) {
       if (EngineFailures.isNotFound(failure)) {

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.command.PullImageCmd;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.AuthConfig;
+import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.ImageUse;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
@@ -13,9 +14,11 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.RegistryLogins;
 import io.swarm4j.docker.internal.client.StoredLogins;
+import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ImageLabels;
 import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.model.internal.StaleImages;
@@ -123,6 +126,36 @@ public final class EngineImages {
   }
 
   /**
+   * Pulls the image of a service of the default scope before it has a task, and records the pull
+   * like that of a task.
+   *
+   * @throws TaskFailure if the pull fails, or if the node's policy forbids it
+   */
+  void pull(ServiceSpec service, Consumer<Reason> progress) throws InterruptedException {
+    String image = service.task().container().image();
+    if (policy == PullPolicy.NEVER) {
+      throw failure(image, "the pull policy of the node is NEVER", null);
+    }
+    pulled.preparing().readLock().lockInterruptibly();
+    try {
+      pullAndRecord(service, null, image, sought(image), progress, cancel -> {});
+    } finally {
+      pulled.preparing().readLock().unlock();
+    }
+  }
+
+  private static String platformOf(ServiceSpec service) {
+    return Objects.requireNonNullElse(service.task().container().platform(), "");
+  }
+
+  /** Checks whether an image has the architecture of a platform, which may be an empty string. */
+  public static boolean runsOn(InspectImageResponse image, String platform) {
+    String[] parts = platform.split("/", -1);
+    String architecture = HostFacts.architecture(Objects.requireNonNullElse(image.getArch(), ""));
+    return parts.length < 2 || HostFacts.architecture(parts[1]).equals(architecture);
+  }
+
+  /**
    * Returns the credentials to try for a pull. There are none if Podman completes the reference to
    * the name of a local image, because it would send them to the registry of that image.
    */
@@ -149,11 +182,17 @@ public final class EngineImages {
     boolean isId = matched.filter(found -> isId(image, found)).isPresent();
     // The repository can still have the wanted image, so the node pulls it if it may.
     boolean isForeign = matched.isPresent() && present.isEmpty();
-    if (usable.isPresent() && (isId || image.contains("@") || policy != PullPolicy.ALWAYS)) {
+    ContainerSpec spec = task.service().task().container();
+    boolean never = policy == PullPolicy.NEVER || Boolean.FALSE.equals(spec.pull());
+    boolean always = policy == PullPolicy.ALWAYS || Boolean.TRUE.equals(spec.pull());
+    boolean isCurrent =
+        (image.contains("@") || !always)
+            && usable.filter(found -> runsOn(found, platformOf(task.service()))).isPresent();
+    if (usable.isPresent() && (isId || never || isCurrent)) {
       return usable.get();
-    } else if (isForeign && (policy == PullPolicy.NEVER || isId)) {
+    } else if (isForeign && (never || isId)) {
       throw notInRepository(image, "");
-    } else if (policy == PullPolicy.NEVER || isId) {
+    } else if (never || isId) {
       throw present.isPresent()
           ? notPermitted(image, present.get(), "")
           : failure(
@@ -166,7 +205,7 @@ public final class EngineImages {
     try {
       // Podman would complete a short name to that of the foreign image, and pull that image.
       String wanted = isForeign ? new ImageReference(image).qualified() : image;
-      denial = pullAndRecord(task, wanted, present, progress, cancel);
+      denial = pullAndRecord(task.service(), task.scope(), wanted, present, progress, cancel);
     } catch (TaskFailure failed) {
       if (isForeign) {
         throw notInRepository(image, detail(failed) + "; ");
@@ -218,7 +257,7 @@ public final class EngineImages {
         null);
   }
 
-  private static String detail(TaskFailure failed) {
+  static String detail(TaskFailure failed) {
     return failed.reason() instanceof Reason.Image why ? why.detail() : "";
   }
 
@@ -273,23 +312,22 @@ public final class EngineImages {
    *     registry denies the scope access, and an empty string otherwise
    */
   private String pullAndRecord(
-      TaskContext task,
+      ServiceSpec service,
+      @Nullable ScopeId scope,
       String image,
       Optional<InspectImageResponse> present,
       Consumer<Reason> progress,
       Consumer<AutoCloseable> cancel)
       throws InterruptedException {
-    List<AuthConfig> tried =
-        loginsForPull(image, task.service().registryLogin(), task.scope() == null);
+    List<AuthConfig> tried = loginsForPull(image, service.registryLogin(), scope == null);
     // The pull overwrites the traces that the operator has left on the image.
     review();
     ImageStore.Image former = present.map(ImageStore.Image::of).orElse(null);
     if (former != null) {
       pulled.reviewStamp(former);
     }
-    PulledImages.Pull pull =
-        pulled.begin(image, task.scope(), !tried.isEmpty(), former, time.now());
-    Download download = new Download(image, "", progress, cancel);
+    PulledImages.Pull pull = pulled.begin(image, scope, !tried.isEmpty(), former, time.now());
+    Download download = new Download(image, platformOf(service), progress, cancel);
     try {
       pulled.listed(pull, store.images().orElse(null));
       Optional<String> id;
@@ -364,7 +402,7 @@ public final class EngineImages {
   }
 
   /** Checks whether a reference is the id of an image, or the beginning of that id. */
-  private static boolean isId(String image, InspectImageResponse found) {
+  static boolean isId(String image, InspectImageResponse found) {
     return image.matches("(sha256:)?[0-9a-f]{12,64}") && id(found).contains(image);
   }
 

@@ -1,22 +1,21 @@
 package io.swarm4j.docker.internal.pod;
 
 import com.github.dockerjava.api.command.InspectImageResponse;
-import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.internal.client.EngineDiscovery;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.helper.HelperImage;
+import io.swarm4j.docker.internal.image.EngineImages;
 import io.swarm4j.docker.internal.image.ImageBuild;
 import io.swarm4j.docker.internal.image.ImageStore;
+import io.swarm4j.docker.internal.image.ProgressLog;
+import io.swarm4j.docker.internal.image.PullPeriods;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.model.internal.Printable;
-import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -32,7 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SessionImages {
   private static final Logger LOG = LoggerFactory.getLogger(SessionImages.class);
-  private static final Duration REPORT_PERIOD = Duration.ofSeconds(5);
 
   /** The default of version 0.6.0, which an engine without a registry may have been given. */
   private static final String FORMER_HELPER = "python:3-alpine";
@@ -118,14 +116,14 @@ final class SessionImages {
       }
     }
     if (build != null && (present.isEmpty() || policy.equals("build"))) {
-      try (Progress progress = new Progress("building " + name)) {
+      try (ProgressLog progress = new ProgressLog("building " + name, tools.loop())) {
         return existing(
             name,
             ImageBuild.run(
                 tools.engine(),
                 tools.images(),
                 new ImageBuild.Request(name, build, platform, secrets),
-                line -> progress.latest = line));
+                progress::note));
       }
     } else if (present.isPresent()) {
       return present.get();
@@ -136,7 +134,7 @@ final class SessionImages {
   }
 
   private Optional<InspectImageResponse> find(String name, String platform) {
-    return tools.images().find(name).filter(image -> runsOn(image, platform));
+    return tools.images().find(name).filter(image -> EngineImages.runsOn(image, platform));
   }
 
   private InspectImageResponse existing(String name, String reference) {
@@ -152,8 +150,8 @@ final class SessionImages {
 
   private InspectImageResponse pull(String name, String platform, @Nullable Payload login)
       throws InterruptedException {
-    try (Progress progress = new Progress("pulling " + name)) {
-      tools.images().pull(name, platform, login, reason -> progress.latest = detail(reason));
+    try (ProgressLog progress = new ProgressLog("pulling " + name, tools.loop())) {
+      tools.images().pull(name, platform, login, reason -> progress.note(detail(reason)));
     } catch (TaskFailure failed) {
       throw missing(name, detail(failed.reason()));
     }
@@ -164,46 +162,8 @@ final class SessionImages {
     return reason instanceof Reason.Image image ? image.detail() : reason.toString();
   }
 
-  private static boolean runsOn(InspectImageResponse image, String platform) {
-    String[] parts = platform.split("/", -1);
-    String architecture = HostFacts.architecture(Objects.requireNonNullElse(image.getArch(), ""));
-    return parts.length < 2 || HostFacts.architecture(parts[1]).equals(architecture);
-  }
-
   private static TaskFailure missing(String name, String why) {
     return new TaskFailure(
         new Reason.Image(name, why), "image " + name + " cannot be pulled (" + why + ")");
-  }
-
-  /** Reports the latest state of a pull or build at regular intervals, until it is closed. */
-  private final class Progress implements AutoCloseable {
-    private final String work;
-    private volatile String latest = "";
-    private volatile boolean closed;
-
-    Progress(String work) {
-      this.work = work;
-      LOG.info("{}", work);
-      tools.loop().schedule(REPORT_PERIOD, this::report);
-    }
-
-    private void report() {
-      if (closed) {
-        return;
-      }
-      String line = "still " + work + ": " + Printable.line(latest);
-      if (LOG.isInfoEnabled()) {
-        LOG.info("{}", line);
-      } else {
-        // Many test suites have no logger, and a test that is silent for minutes seems to hang.
-        System.err.println("swarm4j: " + line);
-      }
-      tools.loop().schedule(REPORT_PERIOD, this::report);
-    }
-
-    @Override
-    public void close() {
-      closed = true;
-    }
   }
 }

@@ -45,13 +45,16 @@ final class CopiedFiles {
   private final Map<String, TaskFile> direct = new LinkedHashMap<>();
   private final Map<String, TaskFile> inVolume = new LinkedHashMap<>();
 
-  CopiedFiles(EngineConnection engine, TaskContext task) {
+  CopiedFiles(EngineConnection engine, TaskContext task, List<Mount> mounts) {
     this.engine = engine;
     this.task = task;
     ContainerSpec spec = task.service().task().container();
     for (TaskFile file : task.files()) {
+      // A copy would outlast the container in an image's volume that is kept. A file that changes
+      // in place must be such a copy nevertheless.
+      List<Mount> around = file.onChange().reachesRunningTasks() ? spec.mounts() : mounts;
       if (spec.readOnly()
-          || Stream.concat(ENGINE_MOUNTS.stream(), spec.mounts().stream().map(Mount::target))
+          || Stream.concat(ENGINE_MOUNTS.stream(), around.stream().map(Mount::target))
               .anyMatch(
                   mount ->
                       isBelow(file.path(), mount)

@@ -8,6 +8,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.internal.client.EngineDescription;
 import io.swarm4j.docker.internal.container.ContainerTools;
+import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.Printable;
 import java.io.IOException;
@@ -36,6 +37,7 @@ public final class DataWarnings {
   private static final String FILE = ".swarm4j-engine-";
 
   private final ContainerTools tools;
+  private final UnnamedVolumes unnamed;
   private final String owner;
   private final boolean applies;
   private final Set<List<Object>> logged = new HashSet<>();
@@ -44,6 +46,7 @@ public final class DataWarnings {
 
   DataWarnings(ServerTools server, boolean applies) {
     this.tools = server.common();
+    this.unnamed = server.unnamed();
     this.owner = server.owned().owner();
     this.applies = applies;
   }
@@ -66,7 +69,9 @@ public final class DataWarnings {
     if (VolumeWriter.writesAny(task)) {
       checkEngine(task, file);
     }
-    if (task.service().mode().isJob()) {
+    if (task.service().mode().isJob()
+        || (unnamed.keepsVolumesOf(task.service())
+            && task.service().effectiveUpdate().order() != UpdateOrder.START_FIRST)) {
       return;
     }
     Set<String> unkept = new TreeSet<>(imageVolumes);

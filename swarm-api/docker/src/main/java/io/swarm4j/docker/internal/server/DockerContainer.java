@@ -112,6 +112,7 @@ final class DockerContainer extends EngineTask
       () -> CompletableFuture.completedFuture(null);
   private volatile @Nullable TaskContext resumed;
   private volatile @Nullable VolumeSharing sharing;
+  private volatile UnnamedVolumes.Plan unnamed = UnnamedVolumes.Plan.NONE;
 
   /** The inspection at the adoption, or null for a container that this process has created. */
   private final @Nullable InspectContainerResponse adopted;
@@ -275,6 +276,13 @@ final class DockerContainer extends EngineTask
             keepStopUntilRecorded();
           }
           hasEnded(exit);
+          if (server.unnamed().hasSpares()) {
+            var unused =
+                server
+                    .inspections()
+                    .getRetryingServerErrors(
+                        "the review of unnamed volumes", server.unnamed()::review, () -> true);
+          }
         });
   }
 
@@ -308,9 +316,17 @@ final class DockerContainer extends EngineTask
     obtainImage(task);
     // The engine mounts a container's volumes when it creates the container. Storage with a single
     // writer may still be mounted on another node, so such a container is created at its start.
-    if (!fence.required() && !TaskWaits.isWaitingForStorage(task.task())) {
+    // The same holds for unnamed volumes, which are chosen when the predecessor has ended.
+    if (!fence.required()
+        && !TaskWaits.isWaitingForStorage(task.task())
+        && unnamedPaths().isEmpty()) {
       create(task);
     }
+  }
+
+  private Set<String> unnamedPaths() {
+    InspectImageResponse prepared = image;
+    return prepared == null ? Set.of() : server.unnamed().paths(requireContext(), prepared);
   }
 
   private void obtainImage(TaskContext task) throws InterruptedException {
@@ -335,7 +351,9 @@ final class DockerContainer extends EngineTask
                     awaitVolumes();
                     fence.requireStorage(task);
                     String hostname = ContainerHostName.of(task.hostname(), false);
-                    return server.owned().create(tools.hostNames().choose(task, hostname));
+                    return server
+                        .owned()
+                        .create(tools.hostNames().choose(task, hostname), unnamed.volumes());
                   },
                   () -> !lifecycle.isAbandoned() && !fence.guard().hasExpired());
       id = made;
@@ -886,7 +904,7 @@ final class DockerContainer extends EngineTask
               ? new EndFacts(EndFacts.Stop.BY_NODE, false, 0)
               : witness.facts(found, exit.code(), stopSignalOf(found), stopTimeout(found));
       if (lifecycle.exit()) {
-        endFacts = facts;
+        endFacts = facts.withBeforeAdoption(adopted != null && !EngineContainers.runs(adopted));
         ended(exit, !mayBeStartedAgain(exit));
       }
     } else if (state.getHealth() != null
@@ -1028,9 +1046,28 @@ final class DockerContainer extends EngineTask
 
   @Override
   public CompletionStage<Optional<Obstacle>> obstacleToStart() {
-    return asWriter()
-        .map(writer -> tools.work().call(() -> registry.gate().obstacle(writer)))
-        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+    Optional<VolumeWriter> writer = asWriter();
+    Set<String> paths = unnamedPaths();
+    if (writer.isEmpty() && paths.isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return tools
+        .work()
+        .call(
+            () -> {
+              Optional<Obstacle> other =
+                  writer.isEmpty() ? Optional.empty() : registry.gate().obstacle(writer.get());
+              if (other.isPresent() || paths.isEmpty()) {
+                return other;
+              }
+              unnamed =
+                  server
+                      .retrying()
+                      .getRetryingServerErrors(
+                          () -> server.unnamed().plan(requireContext().task(), paths),
+                          () -> !lifecycle.isAbandoned());
+              return unnamed.obstacle();
+            });
   }
 
   /** Blocks until the container may be created, because the engine then creates missing volumes. */

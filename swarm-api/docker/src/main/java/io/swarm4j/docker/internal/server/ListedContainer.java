@@ -4,15 +4,18 @@ import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerConfig;
+import com.github.dockerjava.api.model.ContainerMount;
 import io.swarm4j.docker.internal.container.ContainerLabels;
 import io.swarm4j.docker.internal.container.ContainerNames;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.ImageReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A running container as the engine lists it. */
@@ -22,6 +25,52 @@ record ListedContainer(Container listed) {
     return tools.engine().calls().listContainersCmd().exec().stream()
         .map(ListedContainer::new)
         .toList();
+  }
+
+  /** Lists the containers that any node has created for a task, in any state. */
+  static List<ListedContainer> ofTasks(ContainerTools tools) {
+    return tools
+        .engine()
+        .calls()
+        .listContainersCmd()
+        .withShowAll(true)
+        .withLabelFilter(List.of(ContainerLabels.TASK))
+        .exec()
+        .stream()
+        .map(ListedContainer::new)
+        .toList();
+  }
+
+  /** Returns the container's task, unless the container has merely inherited its labels. */
+  Optional<TaskId> ownTask() {
+    return ContainerLabels.task(labels()).filter(task -> name().endsWith("." + task));
+  }
+
+  boolean hasExited() {
+    return List.of("exited", "stopped", "dead").contains(String.valueOf(listed.getState()));
+  }
+
+  /** Checks whether the container has started, and is not known to have exited. */
+  boolean mayRun() {
+    return !hasExited()
+        && !List.of("created", "configured", "initialized", "removing")
+            .contains(String.valueOf(listed.getState()));
+  }
+
+  String imageId() {
+    return listed.getImageId().replaceFirst("^(sha256:)?", "sha256:");
+  }
+
+  /** Returns a new map with the names of the container's volumes by their normalized paths. */
+  Map<String, String> volumes() {
+    Map<String, String> volumes = new TreeMap<>();
+    for (ContainerMount mount :
+        Objects.requireNonNullElse(listed.getMounts(), List.<ContainerMount>of())) {
+      if (mount.getName() != null && !mount.getName().isEmpty() && mount.getDestination() != null) {
+        volumes.put(FenceLabels.normalized(mount.getDestination()), mount.getName());
+      }
+    }
+    return volumes;
   }
 
   String id() {

@@ -197,6 +197,10 @@ public final class ManagedContainers {
     detached = true;
   }
 
+  public boolean isOpen() {
+    return !closed && !detached;
+  }
+
   public boolean isDetached() {
     return detached;
   }

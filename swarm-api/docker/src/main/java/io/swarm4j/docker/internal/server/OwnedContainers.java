@@ -159,14 +159,16 @@ public final class OwnedContainers {
   /**
    * Creates a task's container and returns its id. If an earlier attempt whose response was lost
    * has already created a container for the task, that container is replaced.
+   *
+   * @param unnamed the names of the task's {@link UnnamedVolumes} by their paths
    */
-  String create(TaskContext task) {
-    List<Mount> mounts = ContainerMounts.of(task);
+  String create(TaskContext task, Map<String, String> unnamed) {
+    List<Mount> mounts = UnnamedVolumes.mounts(task, ContainerMounts.of(task), unnamed);
     ContainerMounts.requireSupported(mounts, task.files(), engine, settings.get());
     if (engine.isPodman()) {
       requireNoLogTag(task.service().task().logDriver());
     }
-    ExistingVolumes.requireAsDefined(mounts, engine);
+    ExistingVolumes.requireAsDefined(ContainerMounts.of(task), engine);
     try {
       return create(task, socket == null ? mounts : socket.inPlace(mounts));
     } catch (TaskFailure refused) {
@@ -217,7 +219,8 @@ public final class OwnedContainers {
       return createWithCopies(task, networks, mounts);
     }
     List<String> exposed = mayCopy ? files.exposed(task, settings.get()) : List.of();
-    String obstacle = exposed.isEmpty() ? "" : new CopiedFiles(engine, task).obstacleToChanges();
+    String obstacle =
+        exposed.isEmpty() ? "" : new CopiedFiles(engine, task, mounts).obstacleToChanges();
     if (!exposed.isEmpty() && obstacle.isEmpty()) {
       try {
         return createWithCopies(task, networks, mounts);
@@ -258,7 +261,7 @@ public final class OwnedContainers {
   }
 
   private String createWithCopies(TaskContext task, Attachments networks, List<Mount> mounts) {
-    return new CopiedFiles(engine, task)
+    return new CopiedFiles(engine, task, mounts)
         .create(
             labels(task),
             (more, volumes) ->

@@ -25,6 +25,7 @@ public record ServerTools(
     RetryQueue signals,
     RetryQueue inspections,
     ContainerRemovals removals,
+    UnnamedVolumes unnamed,
     TaskFiles files,
     ContainerNetworks networks,
     StartFailures startFailures,

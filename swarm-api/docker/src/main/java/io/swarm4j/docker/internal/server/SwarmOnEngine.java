@@ -14,11 +14,14 @@ import org.jspecify.annotations.Nullable;
  * @param views supplies the swarm's state without blocking
  * @param routes the routes of the swarm's load balancer, or null if that balancer connects to the
  *     addresses that tasks report
+ * @param slots the records that all nodes of the swarm share
  */
-public record SwarmOnEngine(boolean lasting, Supplier<View> views, @Nullable PortRoutes routes) {
+public record SwarmOnEngine(
+    boolean lasting, Supplier<View> views, @Nullable PortRoutes routes, SlotRecords slots) {
 
   /** The swarm of a node that runs in a process of its own. */
-  public static final SwarmOnEngine OF_NODE = new SwarmOnEngine(true, () -> View.EMPTY, null);
+  public static final SwarmOnEngine OF_NODE =
+      new SwarmOnEngine(true, () -> View.EMPTY, null, new SlotRecords(null));
 
   @SuppressWarnings("ReferenceEquality") // The constant is the only swarm of its kind.
   boolean isEmbedded() {

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.image;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -9,7 +9,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** Evaluates the pull policies {@code daily}, {@code weekly} and {@code every_DURATION}. */
-final class PullPeriods {
+public final class PullPeriods {
   private static final Pattern PART = Pattern.compile("(\\d{1,9})([wdhms])");
 
   private PullPeriods() {}
@@ -20,7 +20,7 @@ final class PullPeriods {
    *
    * @param image the engine's description of the image
    */
-  static boolean isDue(String policy, Map<String, Object> image, Instant now) {
+  public static boolean isDue(String policy, Map<String, Object> image, Instant now) {
     String period =
         switch (policy) {
           case "daily" -> "1d";

@@ -1,4 +1,4 @@
-package io.swarm4j.docker.internal.pod;
+package io.swarm4j.docker.internal.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
