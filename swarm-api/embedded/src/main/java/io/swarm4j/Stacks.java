@@ -51,6 +51,10 @@ public interface Stacks {
    * the file are reported together with errors that only the swarm can detect, such as a missing
    * external secret.
    *
+   * <p>On a swarm with {@code docker()}, a file with Compose's meaning is deployed as {@code docker
+   * compose up} does it. The call then also builds images and starts services that have ended, and
+   * it blocks for as long as a build takes.
+   *
    * @param composeFile the path of the compose file
    * @param options the name of the stack, the variables for interpolation, and other options
    * @return a summary of what was created and updated
@@ -126,6 +130,7 @@ public interface Stacks {
    * prefix. An existing service of that name joins the stack if it has no stack and no owner, which
    * replaces none of its tasks. The stack's other services are removed, but their named volumes
    * stay. A new service that writes to such a volume starts after the removed tasks have ended.
+   * With {@code docker()} on one engine, a service whose tag now names another image is updated.
    *
    * @param name the name of the stack
    * @param specs all services of the stack

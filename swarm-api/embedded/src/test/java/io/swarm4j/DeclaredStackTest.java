@@ -83,7 +83,7 @@ class DeclaredStackTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "STOP_FIRST")
+  @EnumSource
   void renamedServiceStartsOnItsVolumeAfterTheFormerOneHasEnded(UpdateOrder order) {
     sim.behave("db:1", SimulatedImage.INSTANT.withStopDelay(Duration.ofSeconds(8)));
     ServiceSpec db = DB.withUpdate(UpdatePolicy.DEFAULT.withOrder(order));

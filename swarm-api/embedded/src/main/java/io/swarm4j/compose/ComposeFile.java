@@ -1,6 +1,7 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.Program;
+import io.swarm4j.internal.DockerReading;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.text.internal.TextFile;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads compose files of version 3 into a {@link Stack} that can be deployed to a swarm.
@@ -64,7 +66,7 @@ public final class ComposeFile {
    * @since 0.2.0
    */
   public static Stack read(List<Path> files, ComposeOptions options) {
-    return read(files, options, StackReader::read);
+    return stack(load(files, options));
   }
 
   /**
@@ -79,11 +81,10 @@ public final class ComposeFile {
    * @since 0.3.0
    */
   public static Map<String, Program> programs(List<Path> files, ComposeOptions options) {
-    return read(files, options, ProgramReader::read);
+    return load(files, options).pass(null).read(ProgramReader::read);
   }
 
-  private static <T> T read(
-      List<Path> files, ComposeOptions options, BiFunction<Yaml, ReadContext, T> content) {
+  private static Source load(List<Path> files, ComposeOptions options) {
     if (files.isEmpty()) {
       throw refuse("", "no compose file is given; name at least one");
     }
@@ -105,7 +106,7 @@ public final class ComposeFile {
         throw refuse(file.toString(), String.valueOf(invalid.getMessage()));
       }
     }
-    return parse(texts, options, options.directory().orElse(parent), true, content);
+    return new Source(texts, options, options.directory().orElse(parent), true);
   }
 
   /**
@@ -121,40 +122,92 @@ public final class ComposeFile {
       throw refuse(name, "the compose file is larger than " + Limits.FILE_BYTES + " bytes");
     }
     Path directory = options.directory().orElse(Path.of(""));
-    return parse(
-        Map.of(name, text), options, directory, options.directory().isPresent(), StackReader::read);
+    return stack(
+        new Source(Map.of(name, text), options, directory, options.directory().isPresent()));
   }
 
-  private static <T> T parse(
-      Map<String, String> texts,
-      ComposeOptions options,
-      Path directory,
-      boolean dotEnv,
-      BiFunction<Yaml, ReadContext, T> content) {
-    List<Warning> warnings = new ArrayList<>();
-    Files files = new Files(options.selfContained() ? null : directory);
-    Map<String, String> variables =
-        dotEnv && !options.selfContained() ? dotEnv(files, options, warnings) : Map.of();
-    ReadContext reading = new ReadContext(options, files, variables, List.copyOf(texts.keySet()));
-    warnings.forEach(reading::warn);
-    List<Yaml> documents = new ArrayList<>();
-    texts.forEach((name, text) -> documents.add(YamlReader.read(name, text, reading::fault)));
-    if (options.containers()) {
-      documents.replaceAll(ContainerTranslation::withLongBuilds);
+  /** Reads a stack, and adds what the files mean on a swarm with {@code docker()}. */
+  private static Stack stack(Source source) {
+    Pass pass = source.pass(null);
+    try {
+      Stack stack = pass.read(StackReader::read);
+      return with(stack, forDocker(source, pass));
+    } catch (ComposeException refused) {
+      Stack rest = refused.rest().orElseThrow(() -> refused);
+      throw new ComposeException(
+          refused.composeFaults(), with(rest, forDocker(source, pass)), refused.refusedServices());
     }
-    Yaml whole = merged(documents, reading);
-    Map.Entry<String, String> first = texts.entrySet().iterator().next();
-    if (options.containers()
-        || ProjectDetection.isProject(options.meaning(), first.getKey(), first.getValue(), whole)) {
+  }
+
+  private static DockerReading forDocker(Source source, Pass first) {
+    ComposeOptions options = source.options();
+    if (options.containers() || !first.reading().isProject()) {
+      boolean isUndecided = !options.containers() && !options.hasMeaning();
+      return DockerReading.without(
+          List.of(), isUndecided ? ProjectDetection.composeKey(first.whole()) : "");
+    }
+    DockerTranslation translation = new DockerTranslation();
+    try {
+      return translation.complete(source.pass(translation).read(StackReader::read));
+    } catch (ComposeException refused) {
+      return DockerReading.without(refused.composeFaults(), "");
+    }
+  }
+
+  private static Stack with(Stack stack, DockerReading forDocker) {
+    return new Stack(
+        stack.name(),
+        stack.services(),
+        stack.networks(),
+        stack.secrets(),
+        stack.configs(),
+        stack.externals(),
+        stack.warnings(),
+        forDocker);
+  }
+
+  /** The merged files of one pass, in the form of a stack file. */
+  private record Pass(Yaml whole, ReadContext reading) {
+
+    <T> T read(BiFunction<Yaml, ReadContext, T> content) {
+      return content.apply(whole, reading);
+    }
+  }
+
+  /**
+   * The texts of the compose files by their names.
+   *
+   * @param readsDotEnv whether the file {@code .env} of the directory is read
+   */
+  private record Source(
+      Map<String, String> texts, ComposeOptions options, Path directory, boolean readsDotEnv) {
+
+    Pass pass(@Nullable DockerTranslation docker) {
+      List<Warning> warnings = new ArrayList<>();
+      Files files = new Files(options.selfContained() ? null : directory);
+      boolean readsFolder = readsDotEnv && !options.selfContained();
+      Map<String, String> variables = readsFolder ? dotEnv(files, options, warnings) : Map.of();
+      ReadContext reading = new ReadContext(options, files, variables, List.copyOf(texts.keySet()));
+      Optional.ofNullable(docker).ifPresent(reading::readFor);
+      warnings.forEach(reading::warn);
+      List<Yaml> documents = new ArrayList<>();
+      texts.forEach((name, text) -> documents.add(YamlReader.read(name, text, reading::fault)));
+      if (reading.readsBuilds()) {
+        documents.replaceAll(ContainerTranslation::withLongBuilds);
+      }
+      Yaml whole = merged(documents, reading);
+      Map.Entry<String, String> first = texts.entrySet().iterator().next();
+      if (!reading.readsBuilds()
+          && !ProjectDetection.isProject(
+              options.meaning(), first.getKey(), first.getValue(), whole)) {
+        return new Pass(ServiceSelection.apply(whole, reading), reading);
+      }
       reading.readAsProject(Tree.text(whole, "name"));
-      if (dotEnv && !options.selfContained()) {
+      if (readsFolder) {
         warnOfUnusedOverride(texts.keySet(), whole, reading);
       }
-      whole = ProjectTranslation.toStack(merged(documents, reading), reading);
-    } else {
-      whole = ServiceSelection.apply(whole, reading);
+      return new Pass(ProjectTranslation.toStack(merged(documents, reading), reading), reading);
     }
-    return content.apply(whole, reading);
   }
 
   private static Yaml merged(List<Yaml> documents, ReadContext reading) {

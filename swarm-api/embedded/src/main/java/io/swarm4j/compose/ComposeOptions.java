@@ -31,7 +31,7 @@ public final class ComposeOptions {
   private final boolean strict;
   private final boolean selfContained;
   private final boolean containers;
-  private final Meaning meaning;
+  private final @Nullable Meaning meaning;
   private final Set<String> profiles;
   private final Set<String> services;
   private final Set<String> excludedServices;
@@ -146,7 +146,11 @@ public final class ComposeOptions {
    * @since 0.4.0
    */
   public Meaning meaning() {
-    return meaning;
+    return Objects.requireNonNullElse(meaning, Meaning.STACK);
+  }
+
+  boolean hasMeaning() {
+    return meaning != null;
   }
 
   /**
@@ -196,7 +200,8 @@ public final class ComposeOptions {
     Builder builder = new Builder(stackName).environment(environment).strict(strict);
     builder.directory = directory;
     builder.services(services).excludedServices(excludedServices).containers(containers);
-    return builder.selfContained(selfContained).meaning(meaning).profiles(profiles);
+    builder.meaning = meaning;
+    return builder.selfContained(selfContained).profiles(profiles);
   }
 
   /** A builder for {@link ComposeOptions}. Not thread-safe. */
@@ -207,7 +212,7 @@ public final class ComposeOptions {
     private boolean strict;
     private boolean selfContained;
     private boolean containers;
-    private Meaning meaning = Meaning.STACK;
+    private @Nullable Meaning meaning;
     private Set<String> profiles = Set.of();
     private Set<String> services = Set.of();
     private Set<String> excludedServices = Set.of();

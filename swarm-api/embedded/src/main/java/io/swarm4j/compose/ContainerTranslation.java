@@ -1,6 +1,7 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.internal.EngineLabels;
+import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Subnet;
@@ -121,7 +122,7 @@ record ContainerTranslation(
   }
 
   /** Adds a key to the settings, and returns false if the engine cannot take the key. */
-  private boolean read(String key, Value value, Map<String, @Nullable Object> settings) {
+  boolean read(String key, Value value, Map<String, @Nullable Object> settings) {
     String text = reading.interpolateQuietly(value.node());
     if (key.equals("pull_policy") && !text.isEmpty() && !text.matches(PULL_POLICIES)) {
       // This is a warning in strict mode too, because released programs run with such files.
@@ -172,7 +173,7 @@ record ContainerTranslation(
   }
 
   /** Replaces the path of a seccomp profile by the profile, because the engine takes no path. */
-  private String securityOption(String option) {
+  String securityOption(String option) {
     Matcher profile = SECCOMP_FILE.matcher(option);
     if (!profile.matches()) {
       return option;
@@ -212,7 +213,7 @@ record ContainerTranslation(
         : value.node() instanceof Yaml.Sequence list && list.items().isEmpty();
   }
 
-  private void build(Value section, Map<String, @Nullable Object> settings) {
+  void build(Value section, Map<String, @Nullable Object> settings) {
     ComposeFields fields = ComposeFields.optional(section, BUILD_KEYS);
     Value context =
         fields.has("context")
@@ -365,5 +366,17 @@ record ContainerTranslation(
       }
     }
     return result;
+  }
+
+  /** Parses the settings that {@link #read} and {@link #build} have collected. */
+  static EngineOptions optionsOf(Map<String, @Nullable Object> settings) {
+    Map<String, String> labels = new TreeMap<>();
+    settings.forEach(
+        (key, value) -> {
+          if (value != null) {
+            labels.put(EngineLabels.PREFIX + key, value.toString());
+          }
+        });
+    return EngineOptions.of(labels);
   }
 }

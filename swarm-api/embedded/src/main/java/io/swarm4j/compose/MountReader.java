@@ -4,7 +4,6 @@ import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Mount.MountType;
 import io.swarm4j.model.MountBuilder;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,10 +25,12 @@ import org.jspecify.annotations.Nullable;
  * file, on the thread that reads the file.
  */
 final class MountReader {
+  private static final String CREATE_SOURCE = "create_host_path";
+
   static final Vocabulary BIND =
       Vocabulary.of("propagation")
           .unsupported("recursive")
-          .skip("create_host_path", "the host path must exist on the node; remove the key")
+          .skip(CREATE_SOURCE, "the host path must exist on the node; remove the key")
           .refuse("selinux", "SELinux labels are not supported; remove the key");
   static final Vocabulary VOLUME = Vocabulary.of("nocopy", "subpath").unsupported("labels");
   static final Vocabulary TMPFS = Vocabulary.of("size", "mode");
@@ -145,7 +146,7 @@ final class MountReader {
       String source = parts.get(0);
       if (MountParts.isHostPath(source)) {
         builder.type(MountType.BIND);
-        hostPath(item, source, builder);
+        hostPath(item, source, builder, true);
       } else if (!named(item, source, builder)) {
         return null;
       }
@@ -187,15 +188,22 @@ final class MountReader {
     }
   }
 
-  private static void hostPath(Value item, String source, MountBuilder builder) {
-    if (source.startsWith("/") || MountParts.isWindows(source)) {
-      builder.source(source);
-      return;
-    }
+  /**
+   * Sets the source of a bind mount. A relative path is resolved against the folder of the file.
+   *
+   * @param creates whether a swarm with {@code docker()} may create a missing source
+   */
+  private static void hostPath(Value item, String source, MountBuilder builder, boolean creates) {
     ReadContext reading = item.reading();
+    boolean isRelative = !source.startsWith("/") && !MountParts.isWindows(source);
     try {
-      Path path = reading.files().resolve(source, reading.variables());
-      builder.source(path.toString());
+      String path =
+          isRelative ? reading.files().resolve(source, reading.variables()).toString() : source;
+      builder.source(path);
+      DockerTranslation docker = reading.docker();
+      if (docker != null && creates) {
+        docker.noteBindSource(item.node().mark(), isRelative, path);
+      }
     } catch (IllegalArgumentException refused) {
       item.fault(Code.INVALID, source, "'" + Value.shorten(source) + "' " + refused.getMessage());
     }
@@ -223,7 +231,15 @@ final class MountReader {
   }
 
   private @Nullable MountBuilder longForm(Value item) {
-    ComposeFields fields = ComposeFields.of(item, LONG);
+    ReadContext reading = item.reading();
+    boolean createsSource =
+        !reading.interpolateQuietly(item.node(), "bind", CREATE_SOURCE).equalsIgnoreCase("false");
+    Yaml keys =
+        reading.docker() == null
+            ? item.node()
+            : Tree.withoutAt(item.node(), List.of("bind"), CREATE_SOURCE);
+    ComposeFields fields =
+        ComposeFields.of(new Value(reading, keys, item.mark(), item.path()), LONG);
     fields.required("type", "write bind, volume or tmpfs");
     MountType type = fields.map("type", value -> value.oneOf(TYPES));
     String target = fields.required("target", "write an absolute path inside the task");
@@ -259,7 +275,7 @@ final class MountReader {
       return named(fields.at("source"), source, builder) ? builder : null;
     }
     if (type == MountType.BIND) {
-      hostPath(fields.at("source"), source, builder);
+      hostPath(fields.at("source"), source, builder, createsSource);
     } else {
       Definition<VolumeReader.Settings> cluster =
           type == MountType.CLUSTER ? definitions.volumes().get(source) : null;

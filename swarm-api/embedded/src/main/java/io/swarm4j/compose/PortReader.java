@@ -39,6 +39,7 @@ final class PortReader {
               + "(?<target>[0-9-]+)(?:/(?<protocol>[a-zA-Z]*))?");
   private static final Pattern PORTS = Pattern.compile(RANGE);
   private static final List<String> EVERYWHERE = List.of("0.0.0.0", "::");
+  private static final List<String> ALL_ADDRESSES = List.of("0.0.0.0");
 
   private PortReader() {}
 
@@ -58,7 +59,7 @@ final class PortReader {
           ports.add(new Placed<>(port, item));
         }
       } else {
-        List<PortSpec> several = item.parse(PortReader::shortForm);
+        List<PortSpec> several = item.parse(text -> shortForm(text, item.reading()));
         if (several != null) {
           item.reading().countGenerated(item, several.size() * Limits.PER_OBJECT);
           several.forEach(port -> ports.add(new Placed<>(port, item)));
@@ -84,8 +85,10 @@ final class PortReader {
             Set<String> addresses = new LinkedHashSet<>(first.spec().bind());
             addresses.addAll(spec.bind());
             boolean everywhere = first.spec().bind().isEmpty() || spec.bind().isEmpty();
+            List<String> bind = everywhere ? List.of() : List.copyOf(addresses);
             return new Placed<>(
-                withBind(spec, everywhere ? List.of() : List.copyOf(addresses)), first.at());
+                withBind(spec, addresses.containsAll(ALL_ADDRESSES) ? ALL_ADDRESSES : bind),
+                first.at());
           });
     }
     return List.copyOf(merged.values());
@@ -103,7 +106,7 @@ final class PortReader {
   static List<Integer> exposed(ComposeFields service) {
     Set<Integer> ports = new LinkedHashSet<>();
     for (Value item : service.list("expose")) {
-      List<PortSpec> several = item.parseOrDrop(PortReader::shortForm);
+      List<PortSpec> several = item.parseOrDrop(text -> shortForm(text, item.reading()));
       if (several == null) {
         continue;
       }
@@ -125,7 +128,8 @@ final class PortReader {
     Protocol protocol = fields.map("protocol", value -> value.oneOfIfAny(PROTOCOLS));
     PublishMode mode = fields.map("mode", value -> value.oneOfIfAny(MODES));
     String name = fields.text("name");
-    List<String> bind = fields.has("host_ip") ? bind(fields.text("host_ip")) : List.of();
+    List<String> bind =
+        fields.has("host_ip") ? bind(fields.text("host_ip"), item.reading()) : List.of();
     if (fields.has("host_ip")) {
       fields.map("host_ip", NetworkReader::ip);
     }
@@ -165,7 +169,7 @@ final class PortReader {
     return text == null ? null : value.count(LAST);
   }
 
-  private static List<PortSpec> shortForm(String text) {
+  private static List<PortSpec> shortForm(String text, ReadContext reading) {
     Matcher match = SHORT.matcher(text);
     if (text.length() > Limits.QUOTED || !match.matches()) {
       throw new IllegalArgumentException(
@@ -191,7 +195,7 @@ final class PortReader {
           "has ranges of different sizes: " + published.size() + " and " + target.size());
     }
     String ip = match.group("ip");
-    List<String> bind = bind(ip == null ? null : ip.replaceAll("[\\[\\]]", ""));
+    List<String> bind = bind(ip == null ? null : ip.replaceAll("[\\[\\]]", ""), reading);
     bind.forEach(PortReader::checkAddress);
     int count = published == null ? target.size() : published.size();
     List<PortSpec> ports = new ArrayList<>();
@@ -221,10 +225,17 @@ final class PortReader {
         "has a port or range outside 1 to " + LAST + ": " + Value.shorten(text));
   }
 
-  private static List<String> bind(@Nullable String address) {
-    return address == null || address.isEmpty() || EVERYWHERE.contains(address)
-        ? List.of()
-        : List.of(address);
+  /**
+   * Returns the addresses of a port. An empty list means all addresses, except under {@code
+   * docker()}, where it means 127.0.0.1. The JVM's socket for 0.0.0.0 also accepts IPv6.
+   */
+  private static List<String> bind(@Nullable String address, ReadContext reading) {
+    if (address == null || address.isEmpty()) {
+      return List.of();
+    } else if (EVERYWHERE.contains(address)) {
+      return reading.docker() == null ? List.of() : ALL_ADDRESSES;
+    }
+    return List.of(address);
   }
 
   private static void checkAddress(String address) {

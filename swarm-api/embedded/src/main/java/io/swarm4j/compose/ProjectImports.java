@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -192,7 +193,7 @@ final class ProjectImports {
               Yaml mounted = inEach(rebasedProgram(service, folder), "volumes", "source", source);
               return under(inEach(mounted, "env_file", "path", path), path, "extends", "file");
             });
-    if (reading.options().containers()) {
+    if (reading.readsBuilds()) {
       moved =
           Tree.withEach(
               ContainerTranslation.withLongBuilds(moved),
@@ -297,6 +298,7 @@ final class ProjectImports {
     if (!path.matches(relative)) {
       return node;
     }
+    Optional.ofNullable(reading.docker()).ifPresent(docker -> docker.noteRebased(node.mark()));
     boolean fromVariable = path.startsWith("./") && !Tree.text(node).startsWith("./");
     String written = fromVariable ? path.replace("$", "$$") : Tree.text(node);
     return Tree.scalar(node.mark(), prefix + written.replaceFirst("^\\./", ""));

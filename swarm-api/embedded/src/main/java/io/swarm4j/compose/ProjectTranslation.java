@@ -76,6 +76,10 @@ final class ProjectTranslation {
   static Yaml toStack(Yaml file, ReadContext reading) {
     Yaml whole = Tree.without(new ProjectImports(reading).resolve(file), "version", "name");
     new ProjectTranslation(whole, reading).checkProfiles(whole);
+    DockerTranslation docker = reading.docker();
+    if (docker != null) {
+      docker.noteServices(Tree.entries(Tree.get(whole, "services")).keySet(), reading);
+    }
     Yaml root = ServiceSelection.apply(whole, reading);
     ProjectTranslation project = new ProjectTranslation(root, reading);
     root = Tree.withEach(root, "services", project::service);
@@ -151,6 +155,8 @@ final class ProjectTranslation {
       return null;
     }
     Yaml service = reading.options().containers() ? containers.service(name, written) : written;
+    DockerTranslation docker = reading.docker();
+    service = docker == null ? service : docker.service(name, service, containers);
     service = new SharedNamespaces(services, reading).translate(name, service);
     for (String key : List.of("command", "entrypoint")) {
       if (Tree.get(service, key) instanceof Yaml.Scalar value && value.isNull()) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -42,6 +43,10 @@ final class ReadContext {
   private final Map<String, Map<String, String>> hidden = new LinkedHashMap<>();
   private long produced;
   private boolean project;
+  private @Nullable DockerTranslation docker;
+
+  /** The number of errors that have become warnings, or null outside of {@link #leniently}. */
+  private @Nullable Integer forgiven;
 
   /**
    * Creates the state for reading the compose files of one stack.
@@ -86,6 +91,35 @@ final class ReadContext {
         "COMPOSE_PROJECT_NAME", name.isEmpty() ? options.stackName() : interpolateQuietly(name));
   }
 
+  /** Makes this pass read the files for a swarm with {@code docker()}. */
+  void readFor(DockerTranslation translation) {
+    docker = translation;
+  }
+
+  /** Returns the translation of a pass for {@code docker()}, or null for any other pass. */
+  @Nullable DockerTranslation docker() {
+    return docker;
+  }
+
+  /** Returns whether the {@code build} sections are read. */
+  boolean readsBuilds() {
+    return options.containers() || docker != null;
+  }
+
+  /**
+   * Runs a step whose errors are reported as warnings, also in strict mode, and returns whether it
+   * had no error.
+   */
+  boolean leniently(Runnable step) {
+    forgiven = 0;
+    try {
+      step.run();
+      return Objects.equals(forgiven, 0);
+    } finally {
+      forgiven = null;
+    }
+  }
+
   Files files() {
     return files;
   }
@@ -118,6 +152,11 @@ final class ReadContext {
    * @throws ComposeException if the number of errors has reached {@link Limits#REPORTS}
    */
   void fault(ComposeFault fault) {
+    if (forgiven != null) {
+      forgiven++;
+      warn(fault.mark(), fault.path(), "dropped: " + fault.message());
+      return;
+    }
     faults.add(fault);
     faultyPaths.add(fault.path());
     if (faults.size() >= Limits.REPORTS) {
@@ -141,7 +180,7 @@ final class ReadContext {
 
   /** Returns whether unknown and unsupported settings are errors instead of warnings. */
   boolean strict() {
-    return options.strict();
+    return options.strict() && forgiven == null;
   }
 
   /** Returns whether the file is read for the containers of a test, or for {@code SwarmTest}. */

@@ -106,12 +106,17 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
     return false;
   }
 
+  /** Returns the engine of {@code docker()}, if a node that uses this factory is running. */
+  default Optional<ApplicationEngine> engine() {
+    return Optional.empty();
+  }
+
   /** Returns the record of lost helper containers. It can be requested before {@link #connect}. */
   default Losses losses() {
     return Losses.NONE;
   }
 
-  /** Shortens the default grace period of containers, because the swarm is about to close. */
+  /** Announces that the swarm is about to close. Tests then shorten the default grace period. */
   default void prepareToClose() {}
 
   /**

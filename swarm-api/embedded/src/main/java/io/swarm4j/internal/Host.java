@@ -76,6 +76,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   private final NodeAccess nodes;
   private final NetworkAccess network;
   private final Map<String, List<String>> stackWarnings = new ConcurrentHashMap<>();
+  private final OpenDeployments deployments = new OpenDeployments();
   private final OpenOperations<Supplier<Optional<CompletionStage<?>>>> beforeClose =
       new OpenOperations<>();
   private final Host whole;
@@ -399,6 +400,10 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   /** Returns the mutable map from stack name to the warnings of that stack's last deployment. */
   public Map<String, List<String>> stackWarnings() {
     return stackWarnings;
+  }
+
+  public OpenDeployments deployments() {
+    return whole.deployments;
   }
 
   /** Returns the published ports that a service needs, and that the data plane could not open. */

@@ -226,6 +226,8 @@ final class RestrictedFields {
             grace -> grace.compareTo(MAX_STOP) <= 0,
             "at most 5m")
         .forbid(container, "sysctls", "no kernel parameters")
+        .forbid(container, "platform", "the platform of the node, because scopes share its tags")
+        .allow(container, "pull")
         .when(
             container,
             "ulimits",

@@ -175,6 +175,12 @@ final class OutcomeWait {
   /** Judges a service. In the wait for a stack, a tolerated failure counts as convergence. */
   private @Nullable Convergence judgeInStack(Convergences present, ServiceId id) {
     Convergence outcome = present.judge(id);
+    if (outcome != null && host.deployments().holds(id)) {
+      return null;
+    } else if (outcome instanceof Convergence.Converged converged
+        && EndedServices.includes(host, converged.service().spec())) {
+      outcome = EndedServices.judge(present.view(), converged);
+    }
     Service service = present.view().service(id);
     return deadEnd != null
             && service != null
@@ -229,7 +235,10 @@ final class OutcomeWait {
       giveUp(start.until(now));
       return;
     }
-    boolean soon = !isLed || (deadEnd != null && deadEnd.isGracePeriodRunning());
+    boolean soon =
+        !isLed
+            || services.stream().anyMatch(host.deployments()::holds)
+            || (deadEnd != null && deadEnd.isGracePeriodRunning());
     Duration wait = soon ? POLL_INTERVAL : untilNext(snapshot);
     next = wait == null ? Timer.NONE : loop.schedule(wait, this::check);
   }

@@ -9,6 +9,7 @@ import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.compose.Warning;
+import io.swarm4j.internal.DockerReading;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
@@ -42,8 +43,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -79,9 +82,35 @@ public record StacksApi(Host host) implements Stacks {
     try {
       stack = ComposeFile.read(composeFile, usable);
     } catch (ComposeException refused) {
-      throw refused.rest().map(rest -> withFaults(rest, refused)).orElse(refused);
+      stack =
+          usableRest(refused)
+              .orElseThrow(
+                  () -> refused.rest().map(rest -> withFaults(rest, refused)).orElse(refused));
     }
     return deploy(stack);
+  }
+
+  @Override
+  public Deployment deployText(String text, ComposeOptions options) {
+    Stack stack;
+    try {
+      stack =
+          ComposeFile.read(
+              options.stackName(), text, options.toBuilder().selfContained(true).build());
+    } catch (ComposeException refused) {
+      stack = usableRest(refused).orElseThrow(() -> refused);
+    }
+    return deploy(stack);
+  }
+
+  /**
+   * Returns the stack of a file that only other swarms refuse. Strict mode refuses keys such as
+   * {@code shm_size}, which take effect under {@code docker()}.
+   */
+  private Optional<Stack> usableRest(ComposeException refused) {
+    Optional<Stack> rest = refused.rest().filter(any -> host.options().usesDocker());
+    rest.ifPresent(stack -> DockerDeployment.logHint(stack.name(), DockerReading.of(stack)));
+    return rest.filter(stack -> DockerReading.of(stack).stack() != null);
   }
 
   /**
@@ -127,18 +156,24 @@ public record StacksApi(Host host) implements Stacks {
 
   @Override
   public Deployment deploy(Stack stack, Leftovers leftovers) {
-    return host.join(deployAsync(stack, leftovers));
+    return deploy(
+        new DockerDeployment(host, stack, false), each -> each.run(leftovers), logOf(stack));
   }
 
   @Override
   public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
-    return deployAsync(stack, deployment -> deployment.run(leftovers), logOf(stack));
+    try {
+      return deployAsync(
+          new DockerDeployment(host, stack, false), each -> each.run(leftovers), logOf(stack));
+    } catch (ComposeException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
   }
 
   @Override
   public Deployment declare(String name, ServiceSpec... specs) {
     Stack stack = StackOwnership.declared(name, List.of(specs));
-    return host.join(deployAsync(stack, StackDeployment::declare, logOf(stack)));
+    return deploy(new DockerDeployment(host, stack, true), StackDeployment::declare, logOf(stack));
   }
 
   private Consumer<String> logOf(Stack stack) {
@@ -148,23 +183,42 @@ public record StacksApi(Host host) implements Stacks {
 
   /** Deploys a stack without logging its warnings, for a command that prints them itself. */
   public Deployment deployWithoutLog(Stack stack) {
-    return host.join(
-        deployAsync(stack, deployment -> deployment.run(Leftovers.KEEP), warning -> {}));
+    return deploy(
+        new DockerDeployment(host, stack, false), each -> each.run(Leftovers.KEEP), warning -> {});
+  }
+
+  private Deployment deploy(
+      DockerDeployment steps, Function<StackDeployment, Deployment> write, Consumer<String> log) {
+    CompletionStage<Deployment> done = deployAsync(steps, write, log);
+    return steps.mayBuild()
+        ? host.waiting().join(done, DockerDeployment.UNLIMITED)
+        : host.join(done);
   }
 
   private CompletionStage<Deployment> deployAsync(
-      Stack stack, Function<StackDeployment, Deployment> write, Consumer<String> log) {
+      DockerDeployment steps, Function<StackDeployment, Deployment> write, Consumer<String> log) {
+    Stack stack = steps.stack();
+    // An image that is never pulled need not be the one that a registry has under its tag.
+    List<ServiceSpec> pulled =
+        stack.services().stream()
+            .filter(spec -> !Boolean.FALSE.equals(spec.task().container().pull()))
+            .toList();
+    DockerDeployment.Write transaction =
+        (context, around) ->
+            ImagePins.resolve(
+                host.registry(),
+                pulled,
+                pins ->
+                    host.submit(
+                        context,
+                        tx ->
+                            around.apply(
+                                tx,
+                                each -> write.apply(deployment(tx, each, each.services(), pins)))));
     return host.call(
         stack,
         context ->
-            ImagePins.resolve(
-                    host.registry(),
-                    stack.services(),
-                    pins ->
-                        host.submit(
-                            context,
-                            tx -> write.apply(deployment(tx, stack, stack.services(), pins))))
-                .thenApply(done -> withWarnings(done, stack, log)));
+            steps.run(context, transaction).thenApply(done -> withWarnings(done, stack, log)));
   }
 
   private Deployment withWarnings(Deployment done, Stack stack, Consumer<String> log) {
@@ -322,7 +376,10 @@ public record StacksApi(Host host) implements Stacks {
     List<ServiceId> ids = services.stream().map(Service::id).toList();
     Set<ServiceId> oneShots =
         services.stream()
-            .filter(service -> SeedServices.includes(host, service.spec()))
+            .filter(
+                service ->
+                    SeedServices.includes(host, service.spec())
+                        || EndedServices.mustComplete(host, service))
             .map(Service::id)
             .collect(Collectors.toSet());
     return host.forUsers(
