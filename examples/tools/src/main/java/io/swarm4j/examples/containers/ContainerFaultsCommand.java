@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,6 +42,12 @@ public final class ContainerFaultsCommand implements Callable<Integer> {
       description = "Checks a release, such as 0.11.0, instead of this checkout.")
   private @Nullable String release;
 
+  @Option(
+      names = "--compose",
+      description =
+          "Runs a compose file instead, and compares each sequence with docker compose up.")
+  private boolean compose;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (seeds < 1) {
@@ -53,7 +60,12 @@ public final class ContainerFaultsCommand implements Callable<Integer> {
       System.out.println("seed " + each);
       Path home = Files.createTempDirectory("swarm4j-machine");
       try {
-        run.check(each, home, line -> System.out.println("  " + line));
+        Consumer<String> report = line -> System.out.println("  " + line);
+        if (compose) {
+          run.checkBesideCompose(each, home, report);
+        } else {
+          run.check(each, home, report);
+        }
         new DataFolder(home).close();
       } catch (Violation violation) {
         failed++;

@@ -22,26 +22,66 @@ record ContainerRun(Path examples, List<Event> events, @Nullable String release)
   /** The release with which the sequences of odd seeds begin, so that they include an upgrade. */
   private static final String FORMER_RELEASE = "0.11.0";
 
+  private static final List<String> RESTARTS = List.of("no", "unless-stopped", "on-failure");
+
   /**
-   * Runs the sequence of a seed.
+   * Runs the sequence of a seed with the tutorial's program.
    *
    * @param home an empty folder, which receives the machine's disk and the logs
    * @throws Violation at the first broken promise
    */
   void check(long seed, Path home, Consumer<String> report)
       throws IOException, InterruptedException {
+    try (Machine machine = install(home)) {
+      play(seed, machine, new Tutorial(new Programs(examples, machine), machine), report);
+    }
+  }
+
+  /**
+   * Runs the sequence of a seed with a compose file, first under Docker Compose and then under
+   * Swarm4J, and compares what they have kept.
+   *
+   * @throws Violation at the first broken promise of Swarm4J
+   */
+  void checkBesideCompose(long seed, Path home, Consumer<String> report)
+      throws IOException, InterruptedException {
+    String restart = RESTARTS.get(Math.floorMod(seed, RESTARTS.size()));
+    List<ComposeShop.Start> oracle;
+    try (Machine machine = install(Files.createDirectory(home.resolve("compose")))) {
+      ComposeShop shop = new ComposeShop(machine, null, restart);
+      oracle = shop.starts();
+      try {
+        play(seed, machine, shop, line -> report.accept("Compose: " + line));
+      } catch (Violation givenUp) {
+        report.accept("Compose has given up, because " + givenUp.getMessage());
+      }
+    }
+    if (oracle.isEmpty()) {
+      throw new IOException("Docker Compose cannot run the file; see the logs in " + home);
+    }
+    try (Machine machine = install(home)) {
+      ComposeShop shop = new ComposeShop(machine, new Programs(examples, machine), restart);
+      play(seed, machine, shop, report);
+      ComposeShop.compare(shop.starts(), oracle);
+    }
+  }
+
+  private Machine install(Path home) throws IOException, InterruptedException {
+    Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Machine machine = new Machine(examples, home);
+    machine.install();
+    return machine;
+  }
+
+  private void play(long seed, Machine machine, Application application, Consumer<String> report)
+      throws IOException, InterruptedException {
     Random random = new Random(new SplittableRandom(seed).nextLong());
     List<Event> order = new ArrayList<>(events);
     Collections.shuffle(order, random);
-    Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
-    try (Machine machine = new Machine(examples, home)) {
-      machine.install();
-      Application application = new Tutorial(new Programs(examples, machine), machine);
-      try (Witness witness = new Witness(machine, application.databaseFilter())) {
-        String first = release == null && seed % 2 == 1 ? FORMER_RELEASE : release;
-        new Sequence(machine, application, witness, random).run(order, first, release, report);
-        report.accept("all " + witness.confirmedRows() + " confirmed rows were kept");
-      }
+    try (Witness witness = new Witness(machine, application.databaseFilter())) {
+      String first = release == null && seed % 2 == 1 ? FORMER_RELEASE : release;
+      new Sequence(machine, application, witness, random).run(order, first, release, report);
+      report.accept("all " + witness.confirmedRows() + " confirmed rows were kept");
     }
   }
 }

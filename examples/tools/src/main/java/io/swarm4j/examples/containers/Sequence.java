@@ -31,7 +31,7 @@ final class Sequence {
   private static final long REPORT_MILLIS = 3000;
 
   private static final String ALL = "$(docker ps -q)";
-  private static final String SERVICES = "--filter 'name=(^|[/_-])(db|postgres|web)[.-]'";
+  private static final String SERVICES = "--filter 'name=(^|[/_-])(db|postgres|web|notes)[.-]'";
   private static final Pattern REMEDY = Pattern.compile(" waits.*docker stop ([\\w.-]*\\w)");
 
   private final Machine machine;
@@ -137,6 +137,7 @@ final class Sequence {
         endAnyhow();
         changeVersion();
       }
+      case MOVED_TAG -> moveTag();
       case FAILED_PULL -> failPull();
       case RENAMED_SERVICE -> {
         endAnyhow();
@@ -296,6 +297,16 @@ final class Sequence {
     return "docker tag " + repository + " " + image + " && sync -f /srv";
   }
 
+  /** Gives the tag of the database another image, as a pull or a build does. */
+  private void moveTag() throws IOException, InterruptedException {
+    endAnyhow();
+    disturbsDatabase = true;
+    machine.run(
+        "made=$(docker create TAG) && docker commit -c 'LABEL version=NUMBER' $made TAG && docker rm -v $made && sync -f /srv"
+            .replace("TAG", setup.databaseImage)
+            .replace("NUMBER", Integer.toString(++versions)));
+  }
+
   /** Starts an update whose registry is unreachable, and then supplies the image. */
   private void failPull() throws IOException, InterruptedException {
     endAnyhow();
@@ -346,6 +357,7 @@ final class Sequence {
           return application.isUp(output);
         });
     witness.checkDatabase();
+    witness.checkImage(setup.databaseImage);
     witness.checkWeb(setup.database);
     application.check(started.output(), setup);
   }

@@ -94,6 +94,15 @@ final class Witness implements AutoCloseable {
     }
   }
 
+  /** Checks that the database's server runs the image that a tag names now. */
+  void checkImage(String tag) throws IOException, InterruptedException {
+    String wanted = machine.run("docker image inspect -f '{{.Id}}' " + tag);
+    String running = machine.run("docker inspect -f '{{.Image}}' " + String.join(" ", servers()));
+    if (!running.equals(wanted)) {
+      throw new Violation("the database runs " + running + ", but " + tag + " is " + wanted);
+    }
+  }
+
   /** Checks that a client can log in to the database through Adminer's published port. */
   void checkWeb(String database) throws IOException, InterruptedException {
     Machine.Result page =

@@ -30,4 +30,13 @@ class ContainerRunTest {
 
     assertThatCode(() -> run.check(1, home, System.out::println)).doesNotThrowAnyException();
   }
+
+  @Test
+  void composeFileKeepsWhatDockerComposeKeeps() {
+    List<Event> events = List.of(Event.REBOOT, Event.CLOSE, Event.MOVED_TAG, Event.DOCKER_STOP);
+    ContainerRun run = new ContainerRun(ExamplesHome.file(""), events, null);
+
+    assertThatCode(() -> run.checkBesideCompose(3, home, System.out::println))
+        .doesNotThrowAnyException();
+  }
 }
