@@ -34,6 +34,9 @@ import java.util.function.UnaryOperator;
  * carries out the change in the background, and you can wait for the result with {@link #await} or
  * {@link #awaitConverged}.
  *
+ * <p>A method that changes or removes a service accepts an id prefix only if the prefix has at
+ * least four characters.
+ *
  * <p>Besides the exceptions that they list, methods throw {@link ConflictException} if an id prefix
  * is ambiguous, {@link io.swarm4j.model.PermissionDeniedException} if an {@linkplain Admission
  * admission hook} rejects the request, and {@link io.swarm4j.model.UnavailableException} if the

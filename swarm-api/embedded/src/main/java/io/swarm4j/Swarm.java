@@ -8,6 +8,7 @@ import io.swarm4j.event.AuditTrail;
 import io.swarm4j.event.SwarmEvent;
 import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.ContainerRuntimes.ForApplications;
+import io.swarm4j.internal.ExitHook;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.ProgramImages;
@@ -81,15 +82,18 @@ import org.slf4j.LoggerFactory;
  * The entry point to a swarm, which is a group of nodes that run services. The swarm's managers
  * keep each service in the state that its spec describes, and its nodes run the tasks.
  *
- * <p>The {@linkplain #builder() builder} starts a complete swarm inside this JVM:
+ * <p>The {@linkplain #builder() builder} starts a complete swarm inside this JVM. With {@link
+ * Builder#docker}, its tasks are containers on this machine's engine:
  *
  * <pre>{@code
- * try (Swarm swarm =
- *     Swarm.builder().managers(1).workers(2).image("hello", task -> task.awaitStop()).start()) {
- *   swarm.services().apply(ServiceSpec.of("web", "hello").withReplicas(3));
- *   swarm.services().awaitConverged("web", Duration.ofSeconds(10));
- * }
+ * Swarm swarm = Swarm.builder().docker().closeOnExit().start();
+ * swarm.services().apply(ServiceSpec.of("web", "nginx:1.27").withReplicas(2).withPort(8080, 80));
+ * swarm.services().awaitConverged("web", Duration.ofMinutes(5));
+ * swarm.awaitClosed();
  * }</pre>
+ *
+ * <p>Tasks can also be {@linkplain Builder#image(String, JvmImage) Java code} or {@linkplain
+ * Program programs}, which need no engine.
  *
  * <p>For a swarm that spans several processes, obtain an instance from {@code SwarmNode.swarm()}
  * instead.
@@ -99,10 +103,10 @@ import org.slf4j.LoggerFactory;
  * #scopes}. The instance of a named scope is a tenant's API, which is confined to the objects of
  * that scope.
  *
- * <p>This class is thread-safe, and a JVM can run several swarms. A swarm installs no shutdown
- * hooks or signal handlers, so close it when your program ends. Its threads are daemon threads
- * whose names contain the name of the swarm. {@link #close()} stops all of them, except for a
- * task's thread that ignores interrupts.
+ * <p>This class is thread-safe, and a JVM can run several swarms. Close a swarm when your program
+ * ends. It installs a shutdown hook only with {@link Builder#closeOnExit} or {@link
+ * Builder#detachOnExit}. Its threads are daemon threads whose names contain the name of the swarm.
+ * {@link #close()} stops all of them, except for a task's thread that ignores interrupts.
  *
  * <p>See {@code docs/java-api.md} in the manual.
  */
@@ -841,6 +845,22 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
+   * Blocks until this swarm has been closed or detached. The swarm's threads are daemon threads, so
+   * a program that only runs services calls this method at the end of {@code main} to stay alive.
+   *
+   * <p>The instance of a scope waits for the whole swarm. The swarm of a {@code SwarmNode} counts
+   * as closed when that node is closed, or no longer serves this instance.
+   *
+   * @throws InterruptedException if the calling thread is interrupted. The swarm keeps running
+   * @see Builder#closeOnExit
+   * @see Builder#detachOnExit
+   * @since 0.12.0
+   */
+  public void awaitClosed() throws InterruptedException {
+    engine.ending().await();
+  }
+
+  /**
    * Returns whether the other object is a {@code Swarm} that gives access to the same manager and
    * the same scopes.
    *
@@ -863,17 +883,18 @@ public final class Swarm implements AutoCloseable {
    * try (Swarm swarm =
    *     Swarm.builder()
    *         .name("orders")
-   *         .managers(3)
-   *         .node(new NodeOptions("edge", Node.NodeRole.WORKER, Map.of("zone", "north")))
+   *         .docker()
+   *         .image("reports", task -> task.awaitStop())
    *         .dataDirectory(Path.of("data"))
-   *         .image("web", task -> task.awaitStop())
    *         .start()) {
-   *   swarm.services().apply(ServiceSpec.of("web", "web"));
+   *   swarm.services().apply(ServiceSpec.of("cache", "redis:7")); // runs as a container
+   *   swarm.services().apply(ServiceSpec.of("reports", "reports")); // runs in this JVM
    * }
    * }</pre>
    *
    * <p>By default, the swarm has one manager and no workers, keeps its state in memory, and runs
-   * tasks as Java code in this JVM. Most settings are validated by {@link #start}. A builder is not
+   * only registered Java code. To run containers, call {@link #docker} in an application, or {@link
+   * #containers} in a test. Most settings are validated by {@link #start}. A builder is not
    * thread-safe. See {@code docs/java-api.md} in the manual.
    */
   public static final class Builder {
@@ -897,6 +918,8 @@ public final class Swarm implements AutoCloseable {
     private boolean network = true;
     private boolean localhost;
     private boolean faults;
+    private boolean closesOnExit;
+    private boolean detachesOnExit;
     private @Nullable Subnet block;
     private Duration startTimeout = Duration.ofSeconds(30);
     private AccessPolicy access = AccessPolicy.OPEN;
@@ -1182,6 +1205,35 @@ public final class Swarm implements AutoCloseable {
     }
 
     /**
+     * Makes a shutdown hook {@linkplain Swarm#close() close} the swarm when the JVM exits, for
+     * example after Ctrl-C or at the end of {@code main}. Closing or detaching the swarm removes
+     * the hook. By default, there is no hook.
+     *
+     * @return this builder
+     * @see Swarm#awaitClosed
+     * @since 0.12.0
+     */
+    public Builder closeOnExit() {
+      closesOnExit = true;
+      return this;
+    }
+
+    /**
+     * Makes a shutdown hook {@linkplain Swarm#detach detach} the swarm when the JVM exits, so that
+     * its containers keep running. This requires a {@linkplain #dataDirectory data directory}, and
+     * excludes {@link #closeOnExit}. Closing or detaching the swarm removes the hook. By default,
+     * there is no hook.
+     *
+     * @return this builder
+     * @see Swarm#awaitClosed
+     * @since 0.12.0
+     */
+    public Builder detachOnExit() {
+      detachesOnExit = true;
+      return this;
+    }
+
+    /**
      * Sets whether tasks get their own loopback addresses, and services get load-balanced ports.
      * The default is true. A swarm that runs on virtual time never has a network.
      *
@@ -1210,7 +1262,8 @@ public final class Swarm implements AutoCloseable {
 
     /**
      * Sets whether published ports are also opened on 127.0.0.1, in addition to each node's own
-     * address. The default is false.
+     * address. The default is false. With {@link #docker}, published ports are open on 127.0.0.1
+     * whatever this method sets.
      *
      * @param enabled whether to open published ports on 127.0.0.1
      * @return this builder
@@ -1324,6 +1377,18 @@ public final class Swarm implements AutoCloseable {
           .unique(nodes, NodeOptions::name, "nodes")
           .duration(startTimeout, "startTimeout")
           .that(
+              !closesOnExit || !detachesOnExit,
+              Fault.Code.CONTRADICTION,
+              "detachOnExit",
+              true,
+              "either closeOnExit(), which removes the containers, or detachOnExit(), which leaves them running")
+          .that(
+              !detachesOnExit || dataDirectory != null,
+              Fault.Code.CONTRADICTION,
+              "detachOnExit",
+              true,
+              "a data directory, from which the next start adopts the containers; call dataDirectory, or use closeOnExit()")
+          .that(
               !faults || !(time instanceof VirtualTime),
               "faults",
               faults,
@@ -1384,7 +1449,11 @@ public final class Swarm implements AutoCloseable {
         options.block(block);
       }
       new WorkerOverview(addedRuntimes, time.now()).logAlone(dataDirectory != null);
-      return new Swarm(EmbeddedCluster.start(options.build()).host());
+      Host host = EmbeddedCluster.start(options.build()).host();
+      if (closesOnExit || detachesOnExit) {
+        ExitHook.install(name, detachesOnExit ? host::detach : host::close, host.ending());
+      }
+      return new Swarm(host);
     }
 
     /**

@@ -172,6 +172,8 @@ final class Rules {
             "io.swarm4j.raft..",
             "io.swarm4j.server..",
             Modules.JAVA_AGENT) // The server and the Java agent control their JVM.
+        .and()
+        .doNotHaveFullyQualifiedName("io.swarm4j.internal.ExitHook") // An application asks for it.
         .should(not(Forbidden.theHost()))
         .because("an embedded engine leaves the JVM's end and its handlers to the host");
   }

@@ -9,12 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Specifies how the swarm checks the health of a task.
  *
  * <pre>{@code
- * HealthCheck check =
- *     HealthCheckBuilder.builder()
- *         .probe(new HealthCheck.Probe.Http(8080, "/health"))
- *         .interval(Duration.ofSeconds(5))
- *         .retries(3)
- *         .build();
+ * HealthCheck check = HealthCheck.http(8080, "/health").withRetries(3);
  * swarm.services().apply(ServiceSpec.of("web", "shop:1").withHealthCheck(check));
  * }</pre>
  *
@@ -64,6 +59,54 @@ public record HealthCheck(
   public HealthCheck {
     Check check = Check.of("HealthCheck").present(probe, "probe");
     checkTimes(check, interval, timeout, retries, startPeriod, startInterval).orThrow();
+  }
+
+  /**
+   * Returns a check that sends an HTTP GET request, and expects a status from 200 to 399.
+   *
+   * <p>The task has two minutes to start, and is probed every second until it first succeeds. After
+   * that, it is probed every five seconds, and is replaced after three consecutive failures. To
+   * change a timing, call a method such as {@code withStartPeriod} on the result.
+   *
+   * @param port the port on which the task listens
+   * @param path the request path, such as {@code /health}
+   * @return the health check
+   * @throws InvalidSpecException if the port is out of range, or the path does not start with a
+   *     slash
+   * @since 0.12.0
+   */
+  public static HealthCheck http(int port, String path) {
+    return withServerTimings(new Probe.Http(port, path));
+  }
+
+  /**
+   * Returns a check that opens a TCP connection to the task. It has the timings of {@link #http}.
+   *
+   * @param port the port on which the task listens
+   * @return the health check
+   * @throws InvalidSpecException if the port is out of range
+   * @since 0.12.0
+   */
+  public static HealthCheck tcp(int port) {
+    return withServerTimings(new Probe.Tcp(port));
+  }
+
+  /**
+   * Returns a check that runs a command line with the task's shell, and expects the exit code 0. It
+   * has the timings of {@link #http}.
+   *
+   * @param line the command line, such as {@code pg_isready -h 127.0.0.1}
+   * @return the health check
+   * @throws InvalidSpecException if the command line is null or blank
+   * @since 0.12.0
+   */
+  public static HealthCheck shell(String line) {
+    return withServerTimings(new Probe.Shell(line));
+  }
+
+  private static HealthCheck withServerTimings(Probe probe) {
+    return new HealthCheck(
+        probe, Duration.ofSeconds(5), null, 0, Duration.ofMinutes(2), Duration.ofSeconds(1));
   }
 
   /**

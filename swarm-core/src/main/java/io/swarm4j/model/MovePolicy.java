@@ -38,6 +38,7 @@ public record MovePolicy(
   private static final String ON_DRAIN = "on-drain";
   private static final String ON_PLACEMENT_CHANGE = "on-placement-change";
   private static final String LOCAL_DATA = "local-data";
+  static final String LOCAL_DATA_LABEL = PREFIX + LOCAL_DATA;
 
   /**
    * The default policy. All moves are gradual, and a quarter of the tasks, but at least one, may be
@@ -260,7 +261,7 @@ public record MovePolicy(
     all.put(PREFIX + PARALLELISM, String.valueOf(parallelism));
     all.put(PREFIX + ON_DRAIN, LabelReader.text(onDrain));
     all.put(PREFIX + ON_PLACEMENT_CHANGE, LabelReader.text(onPlacementChange));
-    all.put(PREFIX + LOCAL_DATA, LabelReader.text(localData));
+    all.put(LOCAL_DATA_LABEL, LabelReader.text(localData));
     return all;
   }
 

@@ -13,7 +13,8 @@ import java.util.List;
  *     range
  * @param publishMode the nodes on which the port is open; null means {@link PublishMode#INGRESS}
  * @param bind the IP addresses or interface names on which the port is open, or an empty list for
- *     all addresses of the node
+ *     all addresses of the node. With {@code Swarm.Builder.docker()}, an empty list means
+ *     127.0.0.1, and {@code 0.0.0.0} means all addresses
  */
 public record PortSpec(
     String name,
@@ -56,7 +57,7 @@ public record PortSpec(
    *     dynamic range
    * @param publishMode the nodes on which the port is open; null means {@link PublishMode#INGRESS}
    * @param bind the IP addresses or interface names on which the port is open, or an empty list for
-   *     all addresses of the node
+   *     all addresses of the node, which with {@code Swarm.Builder.docker()} means 127.0.0.1
    * @throws InvalidSpecException if a port number is out of range, or an entry of {@code bind} is
    *     neither an address nor an interface name
    */

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -353,6 +354,74 @@ public record ServiceSpec(
   }
 
   /**
+   * Returns a copy of this spec with another update policy, which says how many tasks an update
+   * replaces at a time, in which order, and what happens after a failure.
+   *
+   * <pre>{@code
+   * ServiceSpec web =
+   *     ServiceSpec.of("web", "nginx:1.27")
+   *         .withUpdate(UpdatePolicy.DEFAULT.withOrder(UpdatePolicy.UpdateOrder.START_FIRST));
+   * }</pre>
+   *
+   * @param update the policy, or null for {@link UpdatePolicy#DEFAULT}, which stops one task at a
+   *     time before it starts the replacement
+   * @return the changed spec
+   * @throws InvalidSpecException if the service is a job, or if a fenced service would start a
+   *     replacement first
+   */
+  @Override
+  public ServiceSpec withUpdate(@Nullable UpdatePolicy update) {
+    return ServiceSpecBuilder.With.super.withUpdate(update);
+  }
+
+  /**
+   * Returns a copy of this spec with another mode. For example, {@code new ServiceMode.Global()}
+   * runs one task on each node, and {@code new ServiceMode.ReplicatedJob(1, 1)} runs one task to
+   * completion. The default is one replica.
+   *
+   * @param mode the number and kind of tasks
+   * @return the changed spec
+   * @throws InvalidSpecException if another setting contradicts the mode, as an update policy
+   *     contradicts a job
+   * @see #withReplicas
+   */
+  @Override
+  public ServiceSpec withMode(ServiceMode mode) {
+    return ServiceSpecBuilder.With.super.withMode(mode);
+  }
+
+  /**
+   * Returns a copy of this spec in which all published ports and the DNS mode are replaced. Use
+   * this method for UDP ports, ports in host mode and DNS round-robin. To add one TCP port, call
+   * {@link #withPort(int, int)}.
+   *
+   * @param endpoint the published ports and the DNS mode
+   * @return the changed spec
+   */
+  @Override
+  public ServiceSpec withEndpoint(EndpointSpec endpoint) {
+    return ServiceSpecBuilder.With.super.withEndpoint(endpoint);
+  }
+
+  /**
+   * Returns a copy of this spec with changed settings of its container. Use this method for the
+   * settings that have no method here.
+   *
+   * <pre>{@code
+   * ServiceSpec web =
+   *     ServiceSpec.of("web", "shop:1").withContainer(container -> container.withUser("1000"));
+   * }</pre>
+   *
+   * @param change receives the current settings, and returns the new ones
+   * @return the changed spec
+   * @throws InvalidSpecException if the function returns null
+   * @since 0.12.0
+   */
+  public ServiceSpec withContainer(UnaryOperator<ContainerSpec> change) {
+    return withContainer(change.apply(task.container()));
+  }
+
+  /**
    * {@return a copy of this spec whose tasks run the given image}
    *
    * @param image the image reference, such as {@code nginx:1.27}
@@ -426,6 +495,20 @@ public record ServiceSpec(
   }
 
   /**
+   * {@return a copy of this spec whose tasks can read a secret from the given file} All users of
+   * the task can read the file. A new version of the secret does not affect running tasks.
+   *
+   * @param secret the name of a secret, which must exist when the spec is submitted
+   * @param path an absolute path inside the task, or a path relative to {@code /run/secrets}. An
+   *     earlier secret in this file is replaced
+   * @throws InvalidSpecException if the name is blank, or the path is not a valid file path
+   * @since 0.12.0
+   */
+  public ServiceSpec withSecret(String secret, String path) {
+    return withSecret(new SecretReference(secret, FileTarget.of(path), ChangePolicy.NONE));
+  }
+
+  /**
    * {@return a copy of this spec whose tasks can read the given secret} An existing reference with
    * the same file path is replaced.
    *
@@ -451,12 +534,41 @@ public record ServiceSpec(
    * @since 0.2.0
    */
   public ServiceSpec withPort(int published, int target) {
-    PortSpec added = PortSpec.ingress(published, target);
+    return withPort(PortSpec.ingress(published, target));
+  }
+
+  /**
+   * Returns a copy of this spec that publishes a TCP port on the given address. With {@code
+   * docker()}, {@code withPort("0.0.0.0", 8080, 80)} lets other machines reach the port, which
+   * would otherwise answer only on 127.0.0.1. An existing port is replaced as by {@link
+   * #withPort(int, int)}, whatever its address.
+   *
+   * @param address an IP address or the name of an interface
+   * @param published the port to which clients connect, or 0 to allocate a free port
+   * @param target the port on which the tasks listen
+   * @return the changed spec
+   * @throws InvalidSpecException if the address is missing or malformed, a port number is out of
+   *     range, or the service uses DNS round-robin
+   * @since 0.12.0
+   */
+  public ServiceSpec withPort(String address, int published, int target) {
+    Check.of("PortSpec").present(address, "bind").orThrow();
+    return withPort(
+        new PortSpec(
+            "",
+            PortSpec.Protocol.TCP,
+            target,
+            published,
+            PortSpec.PublishMode.INGRESS,
+            List.of(address)));
+  }
+
+  private ServiceSpec withPort(PortSpec added) {
     List<PortSpec> ports = new ArrayList<>(endpoint.ports());
     ports.removeIf(
         port ->
-            port.published() == published
-                && (published != 0 || port.target() == target)
+            port.published() == added.published()
+                && (added.published() != 0 || port.target() == added.target())
                 && port.protocol() == added.protocol()
                 && port.publishMode() == added.publishMode());
     ports.add(added);
@@ -569,6 +681,9 @@ public record ServiceSpec(
    * Returns a copy of this spec whose tasks mount a named volume. Each node creates the volume when
    * a task first needs it there.
    *
+   * <p>By default, a task starts with an empty volume on another node if the node with its data is
+   * unavailable. A database should therefore also call {@link #withLocalDataRequired}.
+   *
    * @param volume the name of the volume
    * @param target the absolute path inside the task; an earlier mount at this path is replaced
    * @return the changed spec
@@ -577,6 +692,19 @@ public record ServiceSpec(
    */
   public ServiceSpec withVolume(String volume, String target) {
     return withMount(Mount.volume(volume, target));
+  }
+
+  /**
+   * Returns a copy of this spec whose tasks wait for the node that has their volumes, instead of
+   * starting with empty volumes on another node. This sets the label {@code
+   * swarm4j.moves.local-data} to {@code requires}. See {@code
+   * docs/volumes.md#when-the-home-is-unavailable} in the manual.
+   *
+   * @return the changed spec
+   * @since 0.12.0
+   */
+  public ServiceSpec withLocalDataRequired() {
+    return withLabel(MovePolicy.LOCAL_DATA_LABEL, "requires");
   }
 
   /**
@@ -602,6 +730,21 @@ public record ServiceSpec(
    */
   public ServiceSpec withConfig(String config) {
     return withConfig(ConfigReference.of(config));
+  }
+
+  /**
+   * Returns a copy of this spec whose tasks can read a config from the given file. All users of the
+   * task can read the file. A new version of the config does not affect running tasks.
+   *
+   * @param config the name of a config, which must exist when the spec is submitted
+   * @param path the path inside the task, such as {@code /etc/nginx/nginx.conf}. An earlier config
+   *     in this file is replaced
+   * @return the changed spec
+   * @throws InvalidSpecException if the name is blank, or the path is not a valid file path
+   * @since 0.12.0
+   */
+  public ServiceSpec withConfig(String config, String path) {
+    return withConfig(new ConfigReference(config, FileTarget.of(path), ChangePolicy.NONE));
   }
 
   /**

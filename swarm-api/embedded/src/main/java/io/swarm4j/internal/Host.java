@@ -79,6 +79,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   private final OpenDeployments deployments = new OpenDeployments();
   private final OpenOperations<Supplier<Optional<CompletionStage<?>>>> beforeClose =
       new OpenOperations<>();
+  private final Ending ending = new Ending();
   private final Host whole;
   private final String scope;
   private final @Nullable ScopeId scopeId;
@@ -459,7 +460,13 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   /** Fails all pending waits and stops the threads that this API backend owns. */
   @Override
   public void release() {
-    Closeables.runAll(chain::close, watches::close, () -> Closeables.quietly(taskAccess));
+    Closeables.runAll(
+        chain::close, watches::close, () -> Closeables.quietly(taskAccess), ending::signal);
+  }
+
+  /** Returns the signal that the whole swarm has been closed or detached. */
+  public Ending ending() {
+    return whole.ending;
   }
 
   /**

@@ -14,12 +14,14 @@ final class Tutorial implements Application {
   private static final Pattern START = Pattern.compile("(?m)^start number (\\d+)$");
 
   private final Programs programs;
+  private final Machine machine;
   private final Backlog backlog;
   private int starts;
 
   Tutorial(Programs programs, Machine machine) {
     this.backlog = new Backlog(machine);
     this.programs = programs;
+    this.machine = machine;
   }
 
   @Override
@@ -42,6 +44,26 @@ final class Tutorial implements Application {
             "-Dweb.image=" + setup.webImage);
     command.add(setup.design);
     return command;
+  }
+
+  /**
+   * Ends the program and runs it with {@code --remove}. A release's program is closed with Enter.
+   */
+  @Override
+  public void close(Launch running, Setup setup) throws IOException, InterruptedException {
+    if (setup.release != null) {
+      Application.super.close(running, setup);
+      return;
+    }
+    running.signal("INT");
+    running.awaitEnd();
+    List<String> command = command(setup);
+    command.add("--remove");
+    Launch removal = new Launch(machine, setup, command, machine.home().resolve("remove.log"));
+    removal.awaitEnd();
+    if (!machine.run("docker ps -q --filter " + databaseFilter()).isBlank()) {
+      throw new Violation("--remove has left the database running:\n" + removal.lastWords());
+    }
   }
 
   @Override

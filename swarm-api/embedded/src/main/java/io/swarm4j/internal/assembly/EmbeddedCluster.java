@@ -134,6 +134,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private final LocalComparisons comparisons;
   private volatile PreviousRun previousRun = new PreviousRun(null);
   private int lastAddress;
+  private volatile boolean started;
   private volatile boolean closing;
   private volatile boolean closed;
 
@@ -185,6 +186,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     return Closeables.startOrUndo(
         () -> {
           swarm.open();
+          swarm.started = true;
           return swarm;
         },
         options.usesDocker() && options.dataDirectory() != null
@@ -680,12 +682,12 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         finishedRuns::flush,
         () -> Closeables.quietly(new MemberGroup(options, members.all())),
         () -> closeNodes(detaches),
-        resources::close);
+        resources::close,
+        host.ending()::signal);
   }
 
   private void storeUsage() {
-    // A swarm has no managers if its start failed because of the data directory.
-    if (options.dataDirectory() != null && !members.all().isEmpty()) {
+    if (options.dataDirectory() != null && started) {
       Closeables.quietly(
           () -> host.waiting().join(new UsageApi(host).checkpoint(), USAGE_CHECKPOINT_TIMEOUT));
     }
