@@ -131,11 +131,13 @@ public final class ComposeFile {
     Pass pass = source.pass(null);
     try {
       Stack stack = pass.read(StackReader::read);
-      return with(stack, forDocker(source, pass));
+      return forDocker(source, pass).attachTo(stack);
     } catch (ComposeException refused) {
       Stack rest = refused.rest().orElseThrow(() -> refused);
       throw new ComposeException(
-          refused.composeFaults(), with(rest, forDocker(source, pass)), refused.refusedServices());
+          refused.composeFaults(),
+          forDocker(source, pass).attachTo(rest),
+          refused.refusedServices());
     }
   }
 
@@ -152,18 +154,6 @@ public final class ComposeFile {
     } catch (ComposeException refused) {
       return DockerReading.without(refused.composeFaults(), "");
     }
-  }
-
-  private static Stack with(Stack stack, DockerReading forDocker) {
-    return new Stack(
-        stack.name(),
-        stack.services(),
-        stack.networks(),
-        stack.secrets(),
-        stack.configs(),
-        stack.externals(),
-        stack.warnings(),
-        forDocker);
   }
 
   /** The merged files of one pass, in the form of a stack file. */

@@ -1,13 +1,10 @@
 package io.swarm4j.compose;
 
-import io.swarm4j.internal.DockerReading;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * The content of a compose file, as specs that can be deployed to a swarm. {@link ComposeFile}
@@ -25,10 +22,6 @@ import java.util.function.Supplier;
  * @param externals the external networks, secrets and configs that the services use, which must
  *     already exist
  * @param warnings the warnings about the file, sorted by position
- * @param forDocker returns the stack that a swarm with {@code docker()} deploys instead, if the
- *     file has Compose's meaning. Keys such as {@code shm_size} take effect in that stack, and the
- *     supplier throws a {@link ComposeException} if they have errors. Only {@link ComposeFile}
- *     creates such a supplier, and a deployment ignores any other. Since 0.12.0
  */
 public record Stack(
     String name,
@@ -37,8 +30,7 @@ public record Stack(
     List<SecretSpec> secrets,
     List<ConfigSpec> configs,
     List<ExternalReference> externals,
-    List<Warning> warnings,
-    Supplier<Optional<Stack>> forDocker) {
+    List<Warning> warnings) {
 
   /**
    * The label whose value is the name of the stack that owns an object. Docker uses the same label.
@@ -50,18 +42,6 @@ public record Stack(
    * pinned to a digest.
    */
   public static final String IMAGE_LABEL = "com.docker.stack.image";
-
-  /** Creates a stack that has the same services on every swarm. */
-  public Stack(
-      String name,
-      List<ServiceSpec> services,
-      List<NetworkSpec> networks,
-      List<SecretSpec> secrets,
-      List<ConfigSpec> configs,
-      List<ExternalReference> externals,
-      List<Warning> warnings) {
-    this(name, services, networks, secrets, configs, externals, warnings, DockerReading.NONE);
-  }
 
   public Stack {
     services = List.copyOf(services);

@@ -33,7 +33,7 @@ class DockerReadingTest {
   }
 
   private static Stack forDocker(Stack stack) {
-    return stack.forDocker().get().orElseThrow();
+    return DockerReading.of(stack).get().orElseThrow();
   }
 
   @ParameterizedTest
