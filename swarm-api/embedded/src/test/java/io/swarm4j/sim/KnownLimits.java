@@ -174,10 +174,10 @@ final class KnownLimits {
   }
 
   /**
-   * Checks whether a restored swarm may start a task on a machine without a row. Either only a late
-   * machine knows of the row, or the machine's copy is that of another service than the row's, and
-   * one of the two machines has missed a restore. The swarm then takes the copies for separate
-   * data.
+   * Checks whether a restored swarm may start a task on a machine without a row. That is so if only
+   * a late machine knows of the row, if one of the two machines has missed two restores in a row,
+   * or if one has missed a restore and the copies are those of different services. The doctor must
+   * name the row's copy once its machine has registered.
    */
   boolean mayOverlook(Row row, String machine) {
     String writer = latestWriters.get(Slot.of(row));
@@ -185,7 +185,9 @@ final class KnownLimits {
         (lateNodes.hasBeenLate(machine) || lateNodes.hasBeenLate(row.machine()))
             && writersOf(new Copy(row.volume(), machine)).stream()
                 .anyMatch(service -> !service.equals(writer));
-    return separate || lateNodes.mayOverlook(row, machine);
+    return separate
+        || Stream.of(machine, row.machine()).anyMatch(lateNodes::hasMissedTwoRestores)
+        || lateNodes.mayOverlook(row, machine);
   }
 
   /** Checks whether a node may take a volume that has returned for one that a task has created. */
@@ -217,12 +219,12 @@ final class KnownLimits {
   }
 
   /**
-   * Checks whether {@code explain} may not say that a reader has started without a row. The reader
-   * only prefers its data and has started before the nodes had registered after a restore, or it
-   * has kept its copy while the row's copy was lost.
+   * Checks whether {@code explain} may not say that a reader has started without a row. A reader
+   * that only prefers its data has started on a job's copy, or before the nodes had registered
+   * after a restore. Any reader may have kept its copy while the row's copy was lost.
    */
   boolean mayNotReport(TaskId task, boolean requires, Copy copy, Row row) {
-    return (!requires && !lateNodes.haveAllRegistered())
+    return (!requires && (isOfJob(copy) || !lateNodes.haveAllRegistered()))
         || (mayStayApart(task, copy) && rows.lost.contains(row.copy()));
   }
 

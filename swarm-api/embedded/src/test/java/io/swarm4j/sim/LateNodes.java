@@ -38,6 +38,7 @@ final class LateNodes {
   private final Map<String, Duration> late = new HashMap<>();
 
   private final Set<String> everLate = new HashSet<>();
+  private final Set<String> missedTwice = new HashSet<>();
   private long restoredRevision;
   private Duration restoredAt = Duration.ZERO;
   private Set<Home> inBackup = Set.of();
@@ -68,6 +69,7 @@ final class LateNodes {
   }
 
   void restored() {
+    unregistered.stream().filter(late::containsKey).forEach(missedTwice::add);
     unregistered.addAll(cluster.machines());
     restoredRevision = cluster.view().revision();
     restoredAt = cluster.time().elapsed();
@@ -122,6 +124,11 @@ final class LateNodes {
 
   boolean haveAllRegistered() {
     return unregistered.isEmpty();
+  }
+
+  /** Checks whether a machine has ever been late from one restore until the next. */
+  boolean hasMissedTwoRestores(String machine) {
+    return missedTwice.contains(machine);
   }
 
   boolean hasBeenLate(String machine) {

@@ -26,7 +26,7 @@ public final class DivergedCopies {
     return !slots(state, copy).isEmpty();
   }
 
-  private static Set<Integer> slots(State state, Volume copy) {
+  static Set<Integer> slots(State state, Volume copy) {
     return VolumeCopies.of(state, copy).divergences().keySet();
   }
 

@@ -10,6 +10,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.VolumeIndex;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +82,8 @@ public record VolumeAcceptance(List<Volume> sources, Volume target) {
                 + node.hostname());
       } else if (!sources.contains(target)
           && !VolumeCopies.writers(tx, target).isEmpty()
-          && !DivergedCopies.includes(tx, target)) {
+          && Collections.disjoint(
+              DivergedCopies.slots(tx, target), VolumeCopies.writers(tx, chosen))) {
         throw new ConflictException(
             "volume "
                 + target.qualifiedName()
