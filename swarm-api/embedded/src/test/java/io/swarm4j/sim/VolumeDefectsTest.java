@@ -33,7 +33,7 @@ class VolumeDefectsTest extends DefectsContract {
                   ": hasLeft(state, other, name)",
                   ": job && hasLeft(state, other, name)"),
           named("a task writes beside its slot's former task (d3710caf4)", 8)
-              .edit(CONDITIONS, "? succeeds(task, other)", "? false"),
+              .edit(CONDITIONS, "? !overlaps && succeeds(task, other)", "? false"),
           named("a writer that the leader does not know is killed (eb0f7d099)", 1)
               .edit("agent.Agent", "run.graceWithin(MAX_WAIT_FOR_WRITER)", "Duration.ZERO"),
           named("a service resumes in an outdated slot (884ede4a5)", 28)

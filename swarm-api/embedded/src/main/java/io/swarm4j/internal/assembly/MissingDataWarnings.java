@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MissingDataWarnings implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmVolumes.class);
-  private static final String COPY_FACTS = "swarm4j.volume-copy";
+  private static final String COPY_FACTS = StoredRecord.RESERVED + "volume-copy";
 
   /** The slots whose lack of data has been logged. */
   private final Map<ServiceId, Set<SlotKey>> logged = new HashMap<>();
