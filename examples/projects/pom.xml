@@ -16,6 +16,7 @@
     <module>plain</module>
     <module>containers</module>
     <module>machines</module>
+    <module>first-test</module>
     <module>spring-boot-3</module>
     <module>cluster</module>
     <module>tomcat</module>

@@ -75,6 +75,15 @@ class ManualTest {
   }
 
   @Test
+  void theTutorialOnAFirstTestShowsTheFilesOfItsSample() throws IOException {
+    Path sample = Path.of("projects/first-test");
+
+    assertThat(Files.readString(DOCS.resolve("first-container-test.md")))
+        .contains(Files.readString(sample.resolve("shop.yml")))
+        .contains(Files.readString(sample.resolve("src/test/java/DatabaseIT.java")));
+  }
+
+  @Test
   void theFiguresOfTheReadmeAreThoseOfThePerformancePage() throws IOException {
     List<String> measured = Files.readAllLines(DOCS.resolve("performance.md"));
     List<String> headlines =
