@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 class HelloTest {
   @Test
   @Timeout(60)
-  void theExampleOfTheReadmePrintsAGreetingForEachNode() throws Exception {
+  void theFirstProgramOfTheTutorialPrintsAGreetingForEachNode() throws Exception {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
 
     PrintStream before = System.out;

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,6 +39,24 @@ class ManualTest {
 
   private static final Pattern HEADING = Pattern.compile("^#+ (.*)", Pattern.MULTILINE);
   private static final Pattern TYPE = Pattern.compile("\\{@link ([\\w.]+)}");
+
+  /** Matches a number with its unit, if it has one. */
+  private static final Pattern FIGURE =
+      Pattern.compile("\\b\\d+(?:[,.]\\d+)*(?: (?:\\w+/s|m?s|Mi?B)\\b)?");
+
+  /** The rows of performance.md from which the README takes its figures, in the README's order. */
+  private static final List<String> HEADLINE_SOURCES =
+      List.of(
+          "docker-starts: new JVM to first answer",
+          "docker: update 50 replicas",
+          "footprint: manager and engine",
+          "start: builder to first RUNNING",
+          "scale: 10k replicas, 1k nodes",
+          "cluster: writes/s at the leader, window 64, warm",
+          "cluster: write latency at a follower, warm",
+          "failover: kill to next write",
+          "queue, 3 members",
+          "sessions: 5,000 workers, leader's resident memory");
 
   @Test
   void everyLinkLeadsToAFileAndOneOfItsHeadings() throws IOException {
@@ -88,17 +107,28 @@ class ManualTest {
     List<String> measured = Files.readAllLines(DOCS.resolve("performance.md"));
     List<String> headlines =
         Files.readAllLines(ROOT.resolve("README.md")).stream()
-            .dropWhile(line -> !line.equals("| measurement | benchmark | result |"))
+            .dropWhile(line -> !line.equals("| measurement | result |"))
             .takeWhile(line -> !line.isEmpty())
             .skip(2)
-            .map(row -> row.substring(row.indexOf('|', 1)))
             .toList();
 
-    assertThat(headlines)
-        .isNotEmpty()
-        .allMatch(
-            cells -> measured.stream().anyMatch(row -> row.startsWith(cells)),
-            "begins a row of performance.md");
+    assertThat(headlines).hasSameSizeAs(HEADLINE_SOURCES);
+    for (int i = 0; i < headlines.size(); i++) {
+      String start = "| " + HEADLINE_SOURCES.get(i) + " |";
+      String source = measured.stream().filter(row -> row.startsWith(start)).findFirst().orElse("");
+      String[] shown = figures(headlines.get(i));
+
+      assertThat(figures(source))
+          .as("the row %s of performance.md", start)
+          .startsWith(shown[0])
+          .containsSubsequence(shown);
+    }
+  }
+
+  /** Returns the numbers of a table's row with their units, without those of the first cell. */
+  private static String[] figures(String row) {
+    String results = row.substring(row.indexOf('|', 1) + 1);
+    return FIGURE.matcher(results).results().map(MatchResult::group).toArray(String[]::new);
   }
 
   @Test

@@ -27,7 +27,7 @@ final class RatioChart {
   private static final Pattern RATIO_AS_RESULT = Pattern.compile("([\\d.]+) of (\\w+)'s(.*)");
 
   /** Matches a peer's result that ends with a ratio, such as {@code Docker 160 MB, ratio 2.0}. */
-  private static final Pattern RATIO_OF_PEER = Pattern.compile("(\\w+) .*, ratio ([\\d.]+)");
+  private static final Pattern RATIO_OF_PEER = Pattern.compile("([\\w-]+) .*, ratio ([\\d.]+)");
 
   private static final int WIDTH = 900;
   private static final int LABEL_END = 450;

@@ -94,6 +94,7 @@ class FiguresPageTest {
             "| updates/s | 4.0 of etcd's puts | etcd 5,900/s | 2026-01-01 |",
             "| latency | 0.50 of etcd's | etcd 1.8 ms | 2026-01-01 |",
             "| lb | 5,000 requests/s | nginx 10,000 requests/s, ratio 0.50 | 2026-01-01 |",
+            "| queue | 700 jobs/s | db-scheduler 2,800 jobs/s, ratio 0.25 | 2026-01-01 |",
             "| memory | 640 MB | Docker 160 MB, ratio 4.0 | 2026-01-01 |",
             "| idle | 0.0 % of a core | Docker 0.50 % of a core, ratio 0.0 | 2026-01-01 |",
             "| start | 42 ms | SwarmKit 2,100 ms | 2026-01-01 |",
@@ -104,6 +105,7 @@ class FiguresPageTest {
             new RatioChart.Bar("updates/s (etcd puts)", 4),
             new RatioChart.Bar("latency (etcd)", 2),
             new RatioChart.Bar("lb (nginx)", 0.5),
+            new RatioChart.Bar("queue (db-scheduler)", 0.25),
             new RatioChart.Bar("memory (Docker)", 0.25));
   }
 
