@@ -98,10 +98,10 @@ public final class DataWarnings {
       return;
     }
     recorded = id;
-    List<String> current = List.of(id, tools.engine().address().toString());
+    List<String> current = List.of(id, tools.engine().address().toString(), identity.root());
     try {
       List<String> former = Files.exists(file) ? Files.readAllLines(file) : List.of();
-      if (former.size() == current.size() && !former.get(0).equals(id)) {
+      if (former.size() == current.size() && isAnotherEngine(former, current)) {
         LOG.warn(
             "task={} may lack its data, because the data directory was last used with the engine {} ({}),"
                 + " which keeps its volumes, and is now used with {} ({}); to return to that data, stop the"
@@ -124,5 +124,14 @@ public final class DataWarnings {
           file,
           failure.toString());
     }
+  }
+
+  /**
+   * Compares two records of an id, an address and a data root. Before Engine 23, all engines of a
+   * machine share one id, so another address together with another data root counts too.
+   */
+  static boolean isAnotherEngine(List<String> former, List<String> current) {
+    return !former.get(0).equals(current.get(0))
+        || (!former.get(1).equals(current.get(1)) && !former.get(2).equals(current.get(2)));
   }
 }
