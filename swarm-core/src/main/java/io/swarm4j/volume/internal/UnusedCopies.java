@@ -223,8 +223,14 @@ final class UnusedCopies {
     return new Notice(
         Notice.Kind.DATA_LEFT_BEHIND,
         "service " + service.qualifiedName(),
-        "the removed slot %s has %s data in volume %s than the kept slot %s"
-            .formatted(slot.claim, age, slot.copy.qualifiedName(), kept.claim),
+        "the removed slot "
+            + slot.claim
+            + " has "
+            + age
+            + " data in volume "
+            + slot.copy.qualifiedName()
+            + " than the kept slot "
+            + kept.claim,
         "scale the service up to use that data again, or release the volume");
   }
 

@@ -111,8 +111,11 @@ public final class VolumeNotices {
     return new Notice(
         Notice.Kind.IMAGE_VOLUME_BELOW_MOUNT,
         "service " + service.qualifiedName(),
-        "the image declares a volume at %s, so the files there are not in %s, and are deleted with their task"
-            .formatted(path, mount.source()),
+        "the image declares a volume at "
+            + path
+            + ", so the files there are not in "
+            + mount.source()
+            + ", and are deleted with their task",
         "copy those files out of the running task, and then mount a volume at " + path);
   }
 
