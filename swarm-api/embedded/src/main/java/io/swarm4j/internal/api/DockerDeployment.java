@@ -95,7 +95,7 @@ final class DockerDeployment {
    * Prepares the deployment of a stack.
    *
    * @param isDeclared whether the stack comes from {@link Stacks#declare}
-   * @throws ComposeException if a key that takes effect here has an error
+   * @throws io.swarm4j.compose.ComposeException if a key that takes effect here has an error
    */
   DockerDeployment(Host host, Stack given, boolean isDeclared) {
     this.host = host;

@@ -87,7 +87,7 @@ final class StackDeployment {
     this.pins = pins;
   }
 
-  /** Deploys the services of {@link Stacks#declare}. */
+  /** Deploys the services of {@code Stacks.declare}. */
   Deployment declare() {
     StackOwnership.requireDeclarable(tx, stack);
     return write(Leftovers.PRUNE);

@@ -404,7 +404,8 @@ public final class UnnamedVolumes {
     for (Entry entry : records.entries()) {
       if (view.service(entry.service()) != null || entry.equals(entry.retired())) {
         continue;
-      } else if (entry.kind() != Kind.IMAGE && exists(entry.value())) {
+      }
+      if (entry.kind() != Kind.IMAGE && exists(entry.value())) {
         LOG.warn(
             "the unnamed volume {} is kept, although the swarm no longer has its service {}; remove"
                 + " it with docker volume rm if you do not need its data",
