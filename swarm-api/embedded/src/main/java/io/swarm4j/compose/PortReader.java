@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,6 @@ final class PortReader {
               + "(?<target>[0-9-]+)(?:/(?<protocol>[a-zA-Z]*))?");
   private static final Pattern PORTS = Pattern.compile(RANGE);
   private static final List<String> EVERYWHERE = List.of("0.0.0.0", "::");
-  private static final List<String> ALL_ADDRESSES = List.of("0.0.0.0");
 
   private PortReader() {}
 
@@ -85,10 +85,14 @@ final class PortReader {
             Set<String> addresses = new LinkedHashSet<>(first.spec().bind());
             addresses.addAll(spec.bind());
             boolean everywhere = first.spec().bind().isEmpty() || spec.bind().isEmpty();
-            List<String> bind = everywhere ? List.of() : List.copyOf(addresses);
-            return new Placed<>(
-                withBind(spec, addresses.containsAll(ALL_ADDRESSES) ? ALL_ADDRESSES : bind),
-                first.at());
+            // A wildcard covers the other addresses, beside which it could not be opened.
+            List<String> bind =
+                Stream.of("::", "0.0.0.0")
+                    .filter(addresses::contains)
+                    .findFirst()
+                    .map(List::of)
+                    .orElse(everywhere ? List.of() : List.copyOf(addresses));
+            return new Placed<>(withBind(spec, bind), first.at());
           });
     }
     return List.copyOf(merged.values());
@@ -227,15 +231,14 @@ final class PortReader {
 
   /**
    * Returns the addresses of a port. An empty list means all addresses, except under {@code
-   * docker()}, where it means 127.0.0.1. The JVM's socket for 0.0.0.0 also accepts IPv6.
+   * docker()}, where it means 127.0.0.1. A socket for :: also accepts IPv4.
    */
   private static List<String> bind(@Nullable String address, ReadContext reading) {
-    if (address == null || address.isEmpty()) {
-      return List.of();
-    } else if (EVERYWHERE.contains(address)) {
-      return reading.docker() == null ? List.of() : ALL_ADDRESSES;
-    }
-    return List.of(address);
+    return address == null
+            || address.isEmpty()
+            || (EVERYWHERE.contains(address) && reading.docker() == null)
+        ? List.of()
+        : List.of(address);
   }
 
   private static void checkAddress(String address) {

@@ -115,7 +115,8 @@ public final class StackOwnership {
    * Returns the stack of services that a program has declared. Its specs lose the label by which a
    * stack from a file is recognized.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if the name is invalid, or the list is empty or repeats a name
+   * @throws io.swarm4j.model.InvalidSpecException if the name is invalid, or the list is empty or
+   *     repeats a name
    */
   static Stack declared(String name, List<ServiceSpec> specs) {
     Check check =
