@@ -276,4 +276,40 @@ class ExecTest {
     assertThat(failure(swarm.tasks().exec(id(), ExecSpec.of("name"), ExecStreams.none()).exit()))
         .isInstanceOf(UnavailableException.class);
   }
+
+  @Test
+  void aNullInputMeansNoInput() {
+    ExecStreams streams =
+        new ExecStreams(null, new ByteArrayOutputStream(), new ByteArrayOutputStream());
+
+    assertThat(
+            swarm
+                .tasks()
+                .exec(
+                    task.id().toString(),
+                    ExecSpec.builder().command(List.of("cat")).stdin(true).build(),
+                    streams)
+                .exit())
+        .succeedsWithin(LIMIT)
+        .isEqualTo(0);
+  }
+
+  @Test
+  void outputThatExceedsTheHeapEndsTheCommandWithAClearError() {
+    OutputStream full =
+        new OutputStream() {
+          @Override
+          public void write(int value) {
+            throw new OutOfMemoryError("Java heap space");
+          }
+        };
+
+    assertThat(
+            swarm
+                .tasks()
+                .exec(task.id().toString(), List.of("flood"), new ExecStreams(null, full, full)))
+        .failsWithin(LIMIT)
+        .withThrowableThat()
+        .withMessageContaining("does not fit into the heap");
+  }
 }

@@ -52,6 +52,7 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
   private volatile NodeStreams.@Nullable Stream opened;
   private volatile boolean inputEnded;
   private long written;
+  private boolean heapIsFull;
 
   /**
    * Creates an exec or attach session that has not started yet.
@@ -134,6 +135,9 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
   }
 
   private void write(FromTask.Output out) {
+    if (heapIsFull) {
+      return;
+    }
     try {
       for (Piece piece : out.pieces()) {
         OutputStream to = piece.stream() == LogSink.Stream.STDOUT ? local.stdout() : local.stderr();
@@ -146,6 +150,13 @@ final class RemoteInteraction implements InterruptibleCommand, Consumer<FromTask
       fail(
           new UnavailableException(
               "the output cannot be written: " + nobodyListens.getMessage(), nobodyListens));
+    } catch (OutOfMemoryError full) {
+      heapIsFull = true;
+      fail(
+          new UnavailableException(
+              (command ? "the command is being stopped" : "the session has ended")
+                  + ", because its output does not fit into the heap; pass ExecStreams that write to a file",
+              full));
     }
     if (written >= CREDIT / 2) {
       send(new ToTask.Credit(written));

@@ -100,6 +100,18 @@ record PublishedPorts(View view, Service service, Set<String> running) {
   }
 
   private NotFoundException notPublished(int number, List<PortSpec> declared) {
+    for (PortSpec port : declared) {
+      if (port.protocol() == PortSpec.Protocol.TCP && hasMoved(number, port.published())) {
+        return new NotFoundException(
+            "freePorts has replaced the published port "
+                + number
+                + " of service "
+                + service.name()
+                + " by a free port; ask for its target port "
+                + port.target()
+                + " instead");
+      }
+    }
     List<String> others =
         declared.stream()
             .map(port -> port.published() + ":" + port.target() + "/" + port.protocol())
@@ -111,6 +123,12 @@ record PublishedPorts(View view, Service service, Set<String> running) {
             + number
             + (others.isEmpty() ? "" : ", only " + String.join(", ", others))
             + "; publish it with ServiceSpec.withPort");
+  }
+
+  /** Checks whether a test with {@code freePorts} has replaced one published port by another. */
+  private boolean hasMoved(int fixed, int free) {
+    String moved = service.spec().task().container().env().getOrDefault("SWARM_MOVED_PORTS", "");
+    return List.of(moved.split(" ")).contains(fixed + "=" + free);
   }
 
   private boolean isUp(Node node) {

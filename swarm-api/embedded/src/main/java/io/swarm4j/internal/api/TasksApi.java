@@ -110,8 +110,21 @@ public record TasksApi(Host host) implements Tasks {
     ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, errors);
     try (Interaction run = exec(task, ExecSpec.builder().command(command).build(), streams)) {
       int code = await(run, timeout);
+      return decode(code, output, errors);
+    }
+  }
+
+  private static ExecResult decode(
+      int code, ByteArrayOutputStream output, ByteArrayOutputStream errors) {
+    try {
       return new ExecResult(
           code, output.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
+    } catch (OutOfMemoryError full) {
+      throw new UnavailableException(
+          "the command has exited with code "
+              + code
+              + ", but its output does not fit into the heap; pass ExecStreams that write to a file",
+          full);
     }
   }
 

@@ -5,6 +5,7 @@ import io.swarm4j.time.Timer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
@@ -147,7 +148,7 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
   }
 
   private static boolean refuses(InetSocketAddress address) {
-    try (Socket probe = new Socket()) {
+    try (Socket probe = new Socket(Proxy.NO_PROXY)) {
       probe.connect(
           new InetSocketAddress(address.getHostString(), address.getPort()), PROBE_MILLIS);
       return false;

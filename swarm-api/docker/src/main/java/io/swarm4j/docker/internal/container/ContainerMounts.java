@@ -22,12 +22,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * Converts a task's mounts to the Engine API's format. This class does not check that the source of
  * a bind mount exists, because the engine does that.
  */
 public final class ContainerMounts {
+  /** Matches the beginning of an absolute path of Unix or of Windows. */
+  private static final Pattern ABSOLUTE_PATH = Pattern.compile("[/\\\\]|[A-Za-z]:");
+
   /** The option with which a bind mount asks the engine to create its missing source. */
   public static final String CREATE_SOURCE = "CreateMountpoint";
 
@@ -134,6 +138,14 @@ public final class ContainerMounts {
 
   private static com.github.dockerjava.api.model.Mount bind(
       Mount mount, com.github.dockerjava.api.model.Mount result) {
+    if (!ABSOLUTE_PATH.matcher(String.valueOf(mount.source())).lookingAt()) {
+      throw EngineFailures.startFailed(
+          "mount "
+              + mount.target()
+              + ": the source '"
+              + mount.source()
+              + "' of a bind mount must be an absolute path; in Java, use Path.toAbsolutePath()");
+    }
     result.withType(MountType.BIND).withSource(mount.source());
     if (mount.propagation() == null && mount.options().isEmpty()) {
       return result;
