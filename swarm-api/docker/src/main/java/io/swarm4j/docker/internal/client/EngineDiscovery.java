@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
             .findFirst()
             .orElse(null);
     if (host == null) {
-      return currentContext().orElseGet(this::firstSocket);
+      return contextOr(this::firstSocket);
     }
     String verify = setting("DOCKER_TLS_VERIFY", user.getProperty("docker.tls.verify", ""));
     String folder = setting("DOCKER_CERT_PATH", user.getProperty("docker.cert.path", ""));
@@ -83,8 +84,7 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
   public EngineAddress findAsCli() {
     String host = setting("DOCKER_HOST", "");
     if (host.isBlank()) {
-      return currentContext()
-          .orElse(OperatingSystems.isWindows() ? WINDOWS_PIPE : EngineAddress.LOCAL);
+      return contextOr(() -> OperatingSystems.isWindows() ? WINDOWS_PIPE : EngineAddress.LOCAL);
     }
     String folder = setting("DOCKER_CERT_PATH", "");
     boolean wantsTls =
@@ -92,6 +92,35 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
             || !setting("DOCKER_TLS", "").isEmpty()
             || isHttps(host);
     return address(host, !wantsTls ? null : folder.isEmpty() ? cliFolder() : Path.of(folder));
+  }
+
+  /**
+   * Returns the current context below {@code user.home}, or else the usual socket. If neither leads
+   * to an engine, the current context below {@code HOME} is used, as by the docker CLI.
+   */
+  EngineAddress contextOr(Supplier<EngineAddress> usualSocket) {
+    EngineAddress socket;
+    try {
+      Optional<EngineAddress> context = currentContext(cliFolder());
+      if (context.isPresent()) {
+        return context.get();
+      }
+      socket = usualSocket.get();
+    } catch (UnavailableException none) {
+      return folderOfHomeVariable().flatMap(this::currentContext).orElseThrow(() -> none);
+    }
+    return folderOfHomeVariable()
+        .filter(folder -> Transports.isLocal(socket) && !listens(socket))
+        .flatMap(this::currentContext)
+        .orElse(socket);
+  }
+
+  /** Returns the CLI's folder below {@code HOME}, if it is another than {@link #cliFolder}. */
+  private Optional<Path> folderOfHomeVariable() {
+    return Optional.ofNullable(environment.get("HOME"))
+        .filter(home -> !home.isEmpty() && setting("DOCKER_CONFIG", "").isEmpty())
+        .map(home -> Path.of(home, ".docker"))
+        .filter(folder -> !folder.equals(cliFolder()));
   }
 
   /**
@@ -145,12 +174,7 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
 
   private static EngineAddress address(String host, @Nullable Path certificates) {
     try {
-      String port = certificates == null ? ":2375" : ":2376";
-      URI uri =
-          URI.create(
-              host.strip()
-                  .replaceFirst("^https?:", "tcp:")
-                  .replaceFirst("^(tcp://(?:[^:/\\[]+|\\[[^]]+]))/?$", "$1" + port));
+      URI uri = EngineUris.parse(host, certificates == null ? 2375 : 2376);
       return new EngineAddress(uri, "tcp".equals(uri.getScheme()) ? certificates : null);
     } catch (IllegalArgumentException | InvalidSpecException unusable) {
       throw new UnavailableException(
@@ -183,12 +207,12 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
   }
 
   /** Returns the engine that {@code docker context use} has selected, as Colima does. */
-  private Optional<EngineAddress> currentContext() {
-    String name = contextName();
+  private Optional<EngineAddress> currentContext(Path folder) {
+    String name = contextName(folder);
     if (name.isEmpty() || name.equals("default")) {
       return Optional.empty();
     }
-    Path contexts = cliFolder().resolve("contexts");
+    Path contexts = folder.resolve("contexts");
     try {
       String id =
           HexFormat.of()
@@ -214,13 +238,11 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
     }
   }
 
-  private String contextName() {
+  private String contextName(Path folder) {
     String name = setting("DOCKER_CONTEXT", "");
     try {
       return name.isEmpty()
-          ? JSON.readTree(cliFolder().resolve("config.json").toFile())
-              .path("currentContext")
-              .asText("")
+          ? JSON.readTree(folder.resolve("config.json").toFile()).path("currentContext").asText("")
           : name;
     } catch (IOException noConfiguration) {
       return "";

@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,10 +60,24 @@ public record StoredLogins(Path folder, String helpers, String variable) {
     StoredLogins logins =
         new StoredLogins(
             named == null || named.isEmpty()
-                ? Path.of(System.getProperty("user.home"), ".docker")
+                ? defaultFolder(System.getProperty("user.home"), System.getenv("HOME"))
                 : Path.of(named));
     logins.problem().ifPresent(LOG::warn);
     return logins;
+  }
+
+  /**
+   * Returns the folder below {@code user.home} if it has a configuration, and otherwise the one
+   * below {@code HOME}, which the docker CLI uses. The two differ in the container jobs of many CI
+   * systems.
+   */
+  static Path defaultFolder(String userHome, @Nullable String homeVariable) {
+    Path own = Path.of(userHome, ".docker");
+    return homeVariable == null
+            || homeVariable.isEmpty()
+            || Files.exists(own.resolve("config.json"))
+        ? own
+        : Path.of(homeVariable, ".docker");
   }
 
   /** Returns a warning if the configuration file exists but cannot be read. */

@@ -160,4 +160,57 @@ class EngineDiscoveryTest {
     assertThatThrownBy(new EngineDiscovery(settings, Map.of("DOCKER_CONFIG", ""))::find)
         .hasMessageContaining("context 'builder' does not exist in " + user);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "docker:2375,             tcp://docker:2375",
+    "docker,                  tcp://docker:2375",
+    "tcp://:2380,             tcp://localhost:2380",
+    "tcp://[::1]/,            tcp://[::1]:2375",
+    "http://proxy:80/engine,  tcp://proxy:80/engine",
+    "unix:///my files/d.sock, unix:///my%20files/d.sock",
+    "unix://,                 unix:///var/run/docker.sock"
+  })
+  void theShortFormsOfTheCliAreUnderstood(String given, String meant) {
+    environment.put("DOCKER_HOST", given);
+
+    assertThat(discovery().findAsCli()).hasToString(meant);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/var/run/docker.sock", "ssh://me@build", "fd://", "tcp://docker:port"})
+  void otherFormsAreRefusedWithTheRemedy(String given) {
+    environment.put("DOCKER_HOST", given);
+
+    assertThatThrownBy(discovery()::findAsCli).hasMessageContainingAll(given, "set DOCKER_HOST to");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void theContextBelowTheHomeVariableIsUsedOnlyIfTheUsualSocketHasNoEngine() throws IOException {
+    write("job/.docker/config.json", "{\"currentContext\": \"colima\"}");
+    write(
+        "job/.docker/contexts/meta/f24fd3749c1368328e2b149bec149cb6795619f244c5b584e844961215dadd16/meta.json",
+        "{\"Endpoints\": {\"docker\": {\"Host\": \"unix:///context.sock\"}}}");
+    environment.put("HOME", home.resolve("job").toString());
+    EngineAddress usual = EngineAddress.of("unix://" + home.resolve("usual"));
+
+    assertThat(discovery().contextOr(() -> usual)).hasToString("unix:///context.sock");
+    try (ServerSocketChannel engine = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+      engine.bind(UnixDomainSocketAddress.of(home.resolve("usual")));
+      assertThat(discovery().contextOr(() -> usual)).isEqualTo(usual);
+    }
+    environment.put("DOCKER_CONFIG", home.resolve("other").toString());
+    assertThat(discovery().contextOr(() -> usual)).isEqualTo(usual);
+  }
+
+  @Test
+  void loginsComeFromTheHomeVariableOnlyIfTheUsersFolderHasNoConfiguration() throws IOException {
+    assertThat(StoredLogins.defaultFolder(home.toString(), "job"))
+        .isEqualTo(Path.of("job", ".docker"));
+
+    write(".docker/config.json", "{}");
+    assertThat(StoredLogins.defaultFolder(home.toString(), "job"))
+        .isEqualTo(home.resolve(".docker"));
+  }
 }
