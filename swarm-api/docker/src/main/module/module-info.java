@@ -7,7 +7,7 @@ module io.swarm4j.docker {
   requires com.github.dockerjava.core;
   requires com.github.dockerjava.transport;
   requires com.github.dockerjava.transport.zerodep;
-  requires org.apache.commons.compress;
+  requires org.apache.commons.compress; // docker-java needs it, but has no module descriptor.
   requires org.slf4j;
 
   exports io.swarm4j.docker;

@@ -4,14 +4,13 @@ import com.github.dockerjava.api.exception.DockerException;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineFailures;
-import io.swarm4j.docker.internal.image.BuildContext;
+import io.swarm4j.docker.internal.client.TarWriter;
 import io.swarm4j.model.FileTarget;
+import io.swarm4j.time.RealTime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 
 /** Copies secrets and configs into containers through the engine's API. */
 public final class FileArchives {
@@ -60,15 +59,18 @@ public final class FileArchives {
 
   private static byte[] archive(Map<String, TaskFile> files, String folder) {
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
-    try (TarArchiveOutputStream tar = BuildContext.newArchive(archive)) {
+    TarWriter tar = new TarWriter(archive);
+    long now = new RealTime().now().getEpochSecond();
+    try {
       for (Map.Entry<String, TaskFile> file : files.entrySet()) {
         FileTarget target = file.getValue().target();
-        TarArchiveEntry entry = new TarArchiveEntry(file.getKey().substring(folder.length()));
-        entry.setMode(target.mode());
-        entry.setUserId(number(target.uid()));
-        entry.setGroupId(number(target.gid()));
-        BuildContext.add(tar, entry, file.getValue().content().bytes());
+        String path = file.getKey().substring(folder.length()).replaceFirst("^/", "");
+        tar.addFile(
+            new TarWriter.Entry(
+                path, target.mode(), number(target.uid()), number(target.gid()), now),
+            file.getValue().content().bytes());
       }
+      tar.finish();
     } catch (IOException unwritable) {
       throw EngineFailures.startFailed(unwritable);
     }

@@ -2,7 +2,9 @@ package io.swarm4j.docker.internal.image;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.swarm4j.docker.internal.client.TarWriter;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -17,14 +19,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
-import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /**
  * Packs the folder of an image build into a tar archive, without what {@code .dockerignore} names.
  */
-public final class BuildContext {
+final class BuildContext {
   /** The name of the Dockerfile in the archive. The real file may lie outside of the folder. */
   static final String DOCKERFILE = ".swarm4j.dockerfile";
 
@@ -130,31 +129,21 @@ public final class BuildContext {
 
   /** Writes the archive, with the given text as the file {@link #DOCKERFILE}. */
   void write(String dockerfile, OutputStream out) throws IOException {
-    try (TarArchiveOutputStream tar = newArchive(out)) {
+    try (out) {
+      TarWriter tar = new TarWriter(out);
       addChildren(folder, "", tar);
       // The engine deletes an ignored Dockerfile from the context, so COPY does not see the copy.
-      add(tar, new TarArchiveEntry(DOCKERFILE), dockerfile.getBytes(UTF_8));
-      add(tar, new TarArchiveEntry(IGNORE_FILE), (DOCKERFILE + "\n" + IGNORE_FILE).getBytes(UTF_8));
+      tar.addFile(generated(DOCKERFILE), dockerfile.getBytes(UTF_8));
+      tar.addFile(generated(IGNORE_FILE), (DOCKERFILE + "\n" + IGNORE_FILE).getBytes(UTF_8));
+      tar.finish();
     }
   }
 
-  public static TarArchiveOutputStream newArchive(OutputStream out) {
-    TarArchiveOutputStream tar = new TarArchiveOutputStream(out, UTF_8.name());
-    tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
-    tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
-    return tar;
+  private static TarWriter.Entry generated(String name) {
+    return new TarWriter.Entry(name, 0644, 0, 0, 0);
   }
 
-  public static void add(TarArchiveOutputStream tar, TarArchiveEntry entry, byte[] content)
-      throws IOException {
-    entry.setSize(content.length);
-    tar.putArchiveEntry(entry);
-    tar.write(content);
-    tar.closeArchiveEntry();
-  }
-
-  private void addChildren(Path parent, String prefix, TarArchiveOutputStream tar)
-      throws IOException {
+  private void addChildren(Path parent, String prefix, TarWriter tar) throws IOException {
     List<Path> children;
     try (Stream<Path> listed = Files.list(parent)) {
       children = listed.sorted().toList();
@@ -173,28 +162,20 @@ public final class BuildContext {
     }
   }
 
-  private static void addEntry(Path file, String path, TarArchiveOutputStream tar)
-      throws IOException {
+  private static void addEntry(Path file, String path, TarWriter tar) throws IOException {
     BasicFileAttributes kind =
         Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-    if (kind.isOther()) {
-      return;
-    }
-    TarArchiveEntry entry;
+    long modified = kind.lastModifiedTime().toInstant().getEpochSecond();
     if (kind.isSymbolicLink()) {
-      entry = new TarArchiveEntry(path, TarConstants.LF_SYMLINK);
-      entry.setLinkName(Files.readSymbolicLink(file).toString());
-    } else {
-      entry = new TarArchiveEntry(kind.isDirectory() ? path + "/" : path);
-      entry.setMode(mode(file));
-      entry.setSize(kind.isDirectory() ? 0 : kind.size());
+      tar.addLink(
+          new TarWriter.Entry(path, 0644, 0, 0, modified), Files.readSymbolicLink(file).toString());
+    } else if (kind.isDirectory()) {
+      tar.addFolder(new TarWriter.Entry(path + "/", mode(file), 0, 0, modified));
+    } else if (kind.isRegularFile()) {
+      try (InputStream content = Files.newInputStream(file)) {
+        tar.addFile(new TarWriter.Entry(path, mode(file), 0, 0, modified), kind.size(), content);
+      }
     }
-    entry.setModTime(kind.lastModifiedTime());
-    tar.putArchiveEntry(entry);
-    if (kind.isRegularFile()) {
-      Files.copy(file, tar);
-    }
-    tar.closeArchiveEntry();
   }
 
   private static int mode(Path file) throws IOException {
