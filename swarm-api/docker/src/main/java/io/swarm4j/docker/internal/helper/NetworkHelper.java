@@ -5,7 +5,9 @@ import com.github.dockerjava.api.model.Capability;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.image.ImageStore;
+import io.swarm4j.docker.internal.image.ProgressLog;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Reason;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -113,7 +115,15 @@ public final class NetworkHelper implements AutoCloseable {
 
   private String imageId(String image) throws InterruptedException, IOException {
     if (pulls && tools.images().find(image).isEmpty()) {
-      tools.images().pull(image, "", null, progress -> {});
+      try (ProgressLog log = new ProgressLog("pulling " + image, tools.loop())) {
+        tools
+            .images()
+            .pull(
+                image,
+                "",
+                null,
+                reason -> log.note(reason instanceof Reason.Image pull ? pull.detail() : ""));
+      }
     }
     return tools
         .images()

@@ -23,6 +23,7 @@ import io.swarm4j.model.internal.ImageLabels;
 import io.swarm4j.model.internal.ImageReference;
 import io.swarm4j.model.internal.StaleImages;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -61,6 +62,7 @@ public final class EngineImages {
   private final PullPolicy policy;
   private final RegistryLogins logins;
   private final PullWatch watch;
+  private final SlowPulls slowPulls;
   private final PulledImages pulled;
 
   private final Supplier<String> node;
@@ -75,6 +77,7 @@ public final class EngineImages {
     this.pulled = pulled;
     this.node = node;
     this.watch = new PullWatch(time, engine.answerLimit());
+    this.slowPulls = new SlowPulls(time);
     this.engine = engine;
     this.store = new ImageStore(engine);
     this.time = time;
@@ -122,7 +125,8 @@ public final class EngineImages {
   public void pull(
       String image, String platform, @Nullable Payload login, Consumer<Reason> progress)
       throws InterruptedException {
-    new Download(image, platform, progress, cancel -> {}).run(loginsForPull(image, login, true));
+    new Download(image, platform, progress, cancel -> {}, false)
+        .run(loginsForPull(image, login, true));
   }
 
   /**
@@ -138,7 +142,7 @@ public final class EngineImages {
     }
     pulled.preparing().readLock().lockInterruptibly();
     try {
-      pullAndRecord(service, null, image, sought(image), progress, cancel -> {});
+      pullAndRecord(service, null, image, sought(image), progress, cancel -> {}, false);
     } finally {
       pulled.preparing().readLock().unlock();
     }
@@ -205,7 +209,7 @@ public final class EngineImages {
     try {
       // Podman would complete a short name to that of the foreign image, and pull that image.
       String wanted = isForeign ? new ImageReference(image).qualified() : image;
-      denial = pullAndRecord(task.service(), task.scope(), wanted, present, progress, cancel);
+      denial = pullAndRecord(task.service(), task.scope(), wanted, present, progress, cancel, true);
     } catch (TaskFailure failed) {
       if (isForeign) {
         throw notInRepository(image, detail(failed) + "; ");
@@ -317,7 +321,8 @@ public final class EngineImages {
       String image,
       Optional<InspectImageResponse> present,
       Consumer<Reason> progress,
-      Consumer<AutoCloseable> cancel)
+      Consumer<AutoCloseable> cancel,
+      boolean logsProgress)
       throws InterruptedException {
     List<AuthConfig> tried = loginsForPull(image, service.registryLogin(), scope == null);
     // The pull overwrites the traces that the operator has left on the image.
@@ -327,7 +332,7 @@ public final class EngineImages {
       pulled.reviewStamp(former);
     }
     PulledImages.Pull pull = pulled.begin(image, scope, !tried.isEmpty(), former, time.now());
-    Download download = new Download(image, platformOf(service), progress, cancel);
+    Download download = new Download(image, platformOf(service), progress, cancel, logsProgress);
     try {
       pulled.listed(pull, store.images().orElse(null));
       Optional<String> id;
@@ -439,13 +444,26 @@ public final class EngineImages {
     private final String platform;
     private final Consumer<Reason> progress;
     private final Consumer<AutoCloseable> cancel;
+    private final boolean logsProgress;
     private volatile boolean cancelled;
+    private final MonotonicTime begun = MonotonicTime.now(time);
 
     /** Whether any request has ended in another way than by the engine's immediate refusal. */
     private boolean mayHaveStored;
 
+    /**
+     * Creates a pull that has not begun.
+     *
+     * @param logsProgress whether a slow pull is logged, which a caller with a {@link ProgressLog}
+     *     does itself
+     */
     Download(
-        String image, String platform, Consumer<Reason> progress, Consumer<AutoCloseable> cancel) {
+        String image,
+        String platform,
+        Consumer<Reason> progress,
+        Consumer<AutoCloseable> cancel,
+        boolean logsProgress) {
+      this.logsProgress = logsProgress;
       this.platform = platform;
       this.image = image;
       this.progress = progress;
@@ -475,6 +493,12 @@ public final class EngineImages {
       return request(tried.isEmpty() ? null : tried.get(tried.size() - 1));
     }
 
+    private void noteProgress(PullProgress pull) {
+      if (logsProgress) {
+        slowPulls.note(image, begun, pull.latest());
+      }
+    }
+
     private Optional<String> request(@Nullable AuthConfig login) throws InterruptedException {
       progress.accept(new Reason.Image(image, "pulling"));
       PullProgress pull = new PullProgress(image, time, watch, progress);
@@ -487,7 +511,7 @@ public final class EngineImages {
                 cancelled = true;
                 running.close();
               });
-          exceeded = watch.await(running);
+          exceeded = watch.await(running, () -> noteProgress(running));
         } catch (RuntimeException failure) {
           if (EngineFailures.isOutage(failure)) {
             throw failure;

@@ -31,6 +31,7 @@ final class PullProgress extends EngineStream<PullResponseItem> {
   private final Map<String, ProgressDetail> layers = new TreeMap<>();
   private Instant next = Instant.MIN;
   private volatile Instant lastMessageAt;
+  private volatile String latest = "no layer has arrived yet";
   private volatile boolean hasLayers;
   private volatile boolean hasBegun;
   private volatile boolean hasSucceeded;
@@ -71,14 +72,15 @@ final class PullProgress extends EngineStream<PullResponseItem> {
     Instant now = time.now();
     if (!now.isBefore(next)) {
       next = now.plus(PERIOD);
-      progress.accept(new Reason.Image(image, text()));
+      latest = text();
+      progress.accept(new Reason.Image(image, "pulling: " + latest));
     }
   }
 
   private String text() {
     return String.format(
         Locale.ROOT,
-        "pulling: %.1f of %.1f MB of %d layers",
+        "%.1f of %.1f MB of %d layers",
         sum(true) / MEGABYTE,
         sum(false) / MEGABYTE,
         layers.size());
@@ -89,6 +91,11 @@ final class PullProgress extends EngineStream<PullResponseItem> {
         .map(layer -> present ? layer.getCurrent() : layer.getTotal())
         .mapToLong(bytes -> bytes == null ? 0 : bytes)
         .sum();
+  }
+
+  /** Describes how much of the image has arrived. */
+  String latest() {
+    return latest;
   }
 
   /** Returns the time of the engine's latest message about this pull. */

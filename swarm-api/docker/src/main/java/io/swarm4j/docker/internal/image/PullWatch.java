@@ -3,6 +3,8 @@ package io.swarm4j.docker.internal.image;
 import io.swarm4j.time.Time;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,6 +14,7 @@ import java.util.Optional;
  */
 final class PullWatch {
   private static final int CHECKS_PER_LIMIT = 10;
+  private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
   private final Time time;
   private final Duration forManifest;
@@ -45,10 +48,14 @@ final class PullWatch {
    * Blocks until a pull ends or its registry has been silent for too long. If the pull's stream
    * fails, its error is thrown.
    *
+   * @param meanwhile is called at least twice a second while the pull runs
    * @return the time limit that was exceeded, or an empty result if the pull has ended
    */
-  Optional<Duration> await(PullProgress pull) throws InterruptedException {
-    while (!pull.await(forManifest.dividedBy(CHECKS_PER_LIMIT))) {
+  Optional<Duration> await(PullProgress pull, Runnable meanwhile) throws InterruptedException {
+    Duration pause =
+        Collections.min(List.of(LONGEST_PAUSE, forManifest.dividedBy(CHECKS_PER_LIMIT)));
+    while (!pull.await(pause)) {
+      meanwhile.run();
       Instant heard = pull.lastMessageAt();
       boolean layers = pull.hasLayers();
       Duration limit = layers ? forLayers : forManifest;
