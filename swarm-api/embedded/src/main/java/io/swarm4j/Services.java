@@ -1,5 +1,6 @@
 package io.swarm4j;
 
+import io.swarm4j.internal.api.FailedWaits;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
@@ -478,6 +479,11 @@ public interface Services {
    * which fails immediately does not count. A timeout or a failed update does not cause an
    * exception, so check the result, or use {@link #awaitConverged} instead.
    *
+   * <p>With {@link Swarm.Builder#docker}, the wait also lasts until each container accepts a
+   * connection on the target of each published TCP port, or has run for 30 seconds. A port that
+   * stays closed never causes a timeout. A health check, {@link
+   * io.swarm4j.model.HealthCheck#DISABLED} and a steady time of zero each skip these probes.
+   *
    * @param service the id, name or unique id prefix of the service
    * @param timeout how long to wait
    * @return the outcome of the wait
@@ -544,7 +550,8 @@ public interface Services {
    * @return the successful outcome
    * @throws io.swarm4j.model.NotFoundException if there is no such service
    * @throws ConflictException if the service has not converged, for example because the timeout has
-   *     expired; the message explains why
+   *     expired; the message explains why. In the default scope, it ends with the last lines of the
+   *     failed task
    * @throws io.swarm4j.model.UnavailableException if the swarm is closed before or during the wait
    * @since 0.3.0
    */
@@ -585,7 +592,7 @@ public interface Services {
     if (outcome instanceof Convergence.Converged converged) {
       return converged;
     }
-    throw new ConflictException("service " + service + " has not converged: " + outcome);
+    throw new ConflictException(FailedWaits.ofService(service, outcome));
   }
 
   /**

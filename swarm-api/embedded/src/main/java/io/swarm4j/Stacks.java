@@ -3,6 +3,7 @@ package io.swarm4j;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
+import io.swarm4j.internal.api.FailedWaits;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
@@ -11,11 +12,9 @@ import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 
 /**
  * Deploys and removes stacks. A stack consists of the services, networks, secrets and configs of
@@ -264,16 +263,8 @@ public interface Stacks {
     if (outcome.isConverged()) {
       return outcome;
     }
-    Map<String, Convergence> behind = new LinkedHashMap<>(outcome.services());
-    behind.values().removeIf(Convergence::isConverged);
     throw new ConflictException(
-        "stack "
-            + name
-            + " has not converged:\n"
-            + new StackConvergence(behind)
-            + warnings().getOrDefault(name, List.of()).stream()
-                .map(warning -> "\nwarning: " + warning)
-                .collect(Collectors.joining()));
+        FailedWaits.ofStack(name, outcome, warnings().getOrDefault(name, List.of())));
   }
 
   /**

@@ -13,6 +13,7 @@ import io.swarm4j.docker.internal.server.ManagedContainers;
 import io.swarm4j.docker.internal.server.SlotRecords;
 import io.swarm4j.docker.internal.server.SwarmOnEngine;
 import io.swarm4j.internal.ApplicationEngine;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.internal.ContainerRuntimes.Application;
 import io.swarm4j.internal.PacketFaults;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -44,7 +46,7 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
 
   private DockerRuntime.Builder builder(Time time) {
     DockerRuntime.Builder builder =
-        DockerRuntime.builder(time, UNSET).engineBy(EngineDiscovery.ofProcess()::findAsCli);
+        DockerRuntime.builder(time, UNSET).engineBy(() -> EngineDiscovery.ofProcess().findAsCli());
     options.accept(builder);
     return builder;
   }
@@ -103,8 +105,21 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
     public void connect() {
       early.set(
           CompletableFuture.supplyAsync(
-              builder::connect,
+              this::connectAndDescribe,
               step -> time.newThreads("swarm-docker-connect").newThread(step).start()));
+    }
+
+    private EngineConnection connectAndDescribe() {
+      EngineConnection engine = builder.connect();
+      return Closeables.startOrUndo(
+          () -> {
+            time.newThreads("swarm-docker-prepare")
+                .newThread(EngineConnection::prepareCommands)
+                .start();
+            var unused = engine.description();
+            return engine;
+          },
+          engine::close);
     }
 
     @Override
@@ -163,6 +178,14 @@ record DockerFactory(Consumer<DockerRuntime.Builder> options)
           .filter(ManagedContainers::isOpen)
           .findFirst()
           .map(DeploymentEngine::new);
+    }
+
+    @Override
+    public Optional<CompletionStage<Boolean>> probePort(String container, int port) {
+      return nodes.stream()
+          .filter(node -> node.isOpen() && node.knows(container))
+          .findFirst()
+          .flatMap(node -> node.probePort(container, port));
     }
 
     @Override

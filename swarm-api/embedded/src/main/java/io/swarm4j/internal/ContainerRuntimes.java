@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +109,17 @@ public interface ContainerRuntimes extends RuntimeFactory, AutoCloseable {
 
   /** Returns the engine of {@code docker()}, if a node that uses this factory is running. */
   default Optional<ApplicationEngine> engine() {
+    return Optional.empty();
+  }
+
+  /**
+   * Tries a TCP connection to a port of a container of {@code docker()}. This method does not
+   * block.
+   *
+   * @return a stage that tells whether the container has accepted the connection, or an empty
+   *     result if these runtimes have no such container or it has no address
+   */
+  default Optional<CompletionStage<Boolean>> probePort(String container, int port) {
     return Optional.empty();
   }
 

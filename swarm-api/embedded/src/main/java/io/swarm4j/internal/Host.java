@@ -5,6 +5,7 @@ import io.swarm4j.Jobs;
 import io.swarm4j.PortProblem;
 import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.internal.admission.SpecValidator;
+import io.swarm4j.internal.api.FirstFailures;
 import io.swarm4j.internal.api.OptimisticUpdates;
 import io.swarm4j.internal.api.TaskAccess;
 import io.swarm4j.internal.api.UpdateCall;
@@ -80,6 +81,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   private final OpenOperations<Supplier<Optional<CompletionStage<?>>>> beforeClose =
       new OpenOperations<>();
   private final Ending ending = new Ending();
+  private final FirstFailures firstFailures = new FirstFailures(this);
   private final Host whole;
   private final String scope;
   private final @Nullable ScopeId scopeId;
@@ -462,6 +464,10 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   public void release() {
     Closeables.runAll(
         chain::close, watches::close, () -> Closeables.quietly(taskAccess), ending::signal);
+  }
+
+  public FirstFailures firstFailures() {
+    return whole.firstFailures;
   }
 
   /** Returns the signal that the whole swarm has been closed or detached. */

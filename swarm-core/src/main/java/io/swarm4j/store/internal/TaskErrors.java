@@ -62,7 +62,8 @@ public final class TaskErrors {
     } else if (status.reason() instanceof Reason.AwaitingHealth && status.health() != null) {
       List<TaskHealth.Result> log = status.health().log();
       boolean failed = !log.isEmpty() && log.get(log.size() - 1).exitCode() != 0;
-      output = failed ? withoutFiles(state, task, log.get(log.size() - 1).output()) : "";
+      output =
+          failed ? withoutFiles(state, task, log.get(log.size() - 1).output(), Redactor::of) : "";
     }
     if (output.isBlank()) {
       return "";
@@ -74,17 +75,26 @@ public final class TaskErrors {
   }
 
   /**
-   * Redacts an entry of a task's health log, which the agent reports unchanged. Returns an empty
-   * string if a secret or config has changed since the task was created, because the entry could
-   * then quote content that is no longer known.
+   * Redacts lines of a task's log like the error in {@link #forInspection}. Returns an empty string
+   * if a secret or config has changed since the task was created.
    */
-  private static String withoutFiles(State state, Task task, String output) {
+  public static String output(State state, Task task, String lines) {
+    return withoutFiles(state, task, lines, Redactor::ofTaskErrors);
+  }
+
+  /**
+   * Redacts output that the agent reports unchanged. Returns an empty string if a secret or config
+   * has changed since the task was created, because the output could then quote content that is no
+   * longer known.
+   */
+  private static String withoutFiles(
+      State state, Task task, String output, Function<ServiceSpec, Redactor> ofSpec) {
     Service service = state.service(task.serviceId());
     ServiceSpec spec = service == null ? null : service.specAt(task.specVersion());
     if (service == null || spec == null) {
       return "";
     }
-    Redactor redactor = Redactor.of(spec);
+    Redactor redactor = ofSpec.apply(spec);
     for (PayloadReference reference : spec.task().container().payloads()) {
       VersionedPayload file = VersionedNames.payload(state.in(service.scope()), reference);
       if (file == null || file.meta().version() > task.generation()) {
@@ -97,7 +107,7 @@ public final class TaskErrors {
             new String(file.data().bytes(), StandardCharsets.UTF_8));
       }
     }
-    return redactor.redact(output);
+    return withParameters(redactor, service, task).redact(output);
   }
 
   private static TaskStatus redacted(
@@ -119,12 +129,13 @@ public final class TaskErrors {
       }
       redactor.hide("secret " + secret.which().name(), secret.data());
     }
+    return withParameters(redactor, service, task).redact(status);
+  }
+
+  private static Redactor withParameters(Redactor redactor, Service service, Task task) {
     JobStatus job = service.job();
     JobRun run = job == null ? null : job.run(task.iteration());
-    if (run != null) {
-      redactor.hideVariables(run.parameters());
-    }
-    return redactor.redact(status);
+    return run == null ? redactor : redactor.hideVariables(run.parameters());
   }
 
   /**

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * apply that revision and then evaluates the services again. This adds a short delay, but a
  * converged service is then reachable.
  *
+ * <p>With {@code docker()}, converged services are then held back until the {@link PortWait} has
+ * reached their containers. From then on, the wait can no longer end with a timeout.
+ *
  * <p>The timers and the watch of a wait are confined to the watch loop.
  */
 final class OutcomeWait {
@@ -61,6 +64,12 @@ final class OutcomeWait {
   private Timer next = Timer.NONE;
   private boolean confirming;
   private boolean late;
+  private final @Nullable PortWait ports;
+
+  /** The latest successful outcomes that were held back for {@link #ports}, or an empty map. */
+  private Map<ServiceId, Convergence> heldBack = Map.of();
+
+  private Timer heldBackLimit = Timer.NONE;
 
   /**
    * Whether any awaited service depends on other services. If so, every change to the state
@@ -83,6 +92,10 @@ final class OutcomeWait {
     this.start = MonotonicTime.now(loop);
     this.timeout = Objects.requireNonNull(timeout, "timeout");
     this.steady = Objects.requireNonNull(steady, "steady");
+    this.ports =
+        host.options().usesDocker() && steady.compareTo(Duration.ZERO) > 0
+            ? new PortWait(host, services, this::check)
+            : null;
   }
 
   /**
@@ -122,6 +135,7 @@ final class OutcomeWait {
 
   private void end() {
     next.cancel();
+    heldBackLimit.cancel();
     Closeables.quietly(watch);
   }
 
@@ -136,13 +150,20 @@ final class OutcomeWait {
   private boolean matters(Change change) {
     return dependent
         || change.latest() instanceof Node
-        || (change.latest() instanceof Task task && services.contains(task.serviceId()))
+        || isOfAwaitedTask(change)
         || (change.latest() instanceof Service service && services.contains(service.id()));
+  }
+
+  private boolean isOfAwaitedTask(Change change) {
+    return change.latest() instanceof Task task && services.contains(task.serviceId());
   }
 
   private final class Follower implements ChangeFeed.Listener {
     @Override
     public void changed(Commit commit, List<Change> changes) {
+      host.firstFailures()
+          .note(
+              commit.after(), changes.stream().filter(OutcomeWait.this::isOfAwaitedTask).toList());
       check();
     }
 
@@ -252,7 +273,9 @@ final class OutcomeWait {
     confirming = false;
     Map<ServiceId, Convergence> outcomes =
         host.state().isLed() ? outcomes(snapshot(host.known())) : null;
-    if (outcomes != null) {
+    if (outcomes != null && awaitsPorts(outcomes)) {
+      holdBack(outcomes);
+    } else if (outcomes != null) {
       reportToleratedFailures(host.known());
       result.complete(outcomes);
     } else if (late) {
@@ -260,6 +283,22 @@ final class OutcomeWait {
     } else {
       check();
     }
+  }
+
+  private boolean awaitsPorts(Map<ServiceId, Convergence> outcomes) {
+    return ports != null
+        && !late
+        && !result.isDone()
+        && outcomes.values().stream().allMatch(Convergence::isConverged)
+        && ports.probe(host.known());
+  }
+
+  /** Keeps a success for later. The limit ends the wait even if containers keep being replaced. */
+  private void holdBack(Map<ServiceId, Convergence> outcomes) {
+    if (heldBack.isEmpty()) {
+      heldBackLimit = loop.schedule(PortWait.LIMIT, this::onTimeout);
+    }
+    heldBack = outcomes;
   }
 
   private @Nullable Map<ServiceId, Convergence> outcomes(Map<ServiceId, Convergences> snapshot) {
@@ -319,6 +358,9 @@ final class OutcomeWait {
         outcome =
             new Convergence.TimedOut(
                 waited, blocked.running(), blocked.wanted(), blocked.problems());
+      }
+      if (outcome == null || outcome instanceof Convergence.TimedOut) {
+        outcome = heldBack.getOrDefault(id, outcome);
       }
       outcomes.put(id, outcome == null ? present.timedOut(id, waited) : outcome);
     }

@@ -498,6 +498,27 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
   }
 
   @Override
+  public Convergence.Converged awaitConverged(String service, Duration timeout) {
+    Convergence outcome = await(service, timeout);
+    if (outcome instanceof Convergence.Converged converged) {
+      return converged;
+    }
+    throw FailedWaits.exception(host, FailedWaits.ofService(service, outcome), List.of(outcome));
+  }
+
+  @Override
+  public CompletionStage<Convergence.Converged> awaitConvergedAsync(
+      String service, Duration timeout) {
+    return awaitAsync(service, timeout)
+        .thenCompose(
+            outcome ->
+                outcome instanceof Convergence.Converged converged
+                    ? CompletableFuture.completedFuture(converged)
+                    : FailedWaits.stage(
+                        host, FailedWaits.ofService(service, outcome), List.of(outcome)));
+  }
+
+  @Override
   public void awaitCompleted(String service, Duration timeout) {
     host.watches().requireOpen();
     Service found = get(service);
@@ -516,7 +537,8 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
     Convergence outcome =
         Objects.requireNonNull(host.waiting().join(outcomes, timeout.plusSeconds(10)).get(id));
     if (!outcome.isConverged()) {
-      throw new ConflictException("service " + found.name() + " has not completed: " + outcome);
+      throw FailedWaits.exception(
+          host, "service " + found.name() + " has not completed: " + outcome, List.of(outcome));
     }
   }
 

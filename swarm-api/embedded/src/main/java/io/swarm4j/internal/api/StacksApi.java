@@ -393,6 +393,29 @@ public record StacksApi(Host host) implements Stacks {
             .thenApply(outcomes -> named(services, outcomes)));
   }
 
+  @Override
+  public StackConvergence awaitConverged(String name, Duration timeout) {
+    StackConvergence outcome = await(name, timeout);
+    if (outcome.isConverged()) {
+      return outcome;
+    }
+    throw FailedWaits.exception(host, failure(name, outcome), outcome.services().values());
+  }
+
+  @Override
+  public CompletionStage<StackConvergence> awaitConvergedAsync(String name, Duration timeout) {
+    return awaitAsync(name, timeout)
+        .thenCompose(
+            outcome ->
+                outcome.isConverged()
+                    ? CompletableFuture.completedFuture(outcome)
+                    : FailedWaits.stage(host, failure(name, outcome), outcome.services().values()));
+  }
+
+  private String failure(String name, StackConvergence outcome) {
+    return FailedWaits.ofStack(name, outcome, warnings().getOrDefault(name, List.of()));
+  }
+
   private static StackConvergence named(
       List<Service> services, Map<ServiceId, Convergence> outcomes) {
     Map<String, Convergence> byName = new LinkedHashMap<>();

@@ -267,6 +267,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
           .own(containers)
           .begin(this::known, addresses.ports(), faults == null ? null : faults.packets());
     }
+    if (options.usesDocker()) {
+      resources.own(host.firstFailures().followAll());
+    }
     // If the application declares singletons, shards or jobs in code, start the agents only after
     // all nodes are registered. The leader then waits until every node has reported before it
     // places the declared tasks. Otherwise all of these tasks would run on the first node.

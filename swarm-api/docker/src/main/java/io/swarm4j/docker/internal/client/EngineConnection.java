@@ -7,14 +7,20 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.command.PullImageCmd;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.ContainerNetwork;
+import com.github.dockerjava.api.model.Event;
+import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientConfig;
+import com.github.dockerjava.core.DockerClientConfigDelegate;
 import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.core.RemoteApiVersion;
+import com.github.dockerjava.core.command.CreateContainerCmdImpl;
 import com.github.dockerjava.transport.DockerHttpClient;
 import com.github.dockerjava.transport.DockerHttpClient.Request;
 import com.github.dockerjava.transport.DockerHttpClient.Response;
@@ -26,13 +32,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,8 +63,8 @@ public final class EngineConnection implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
-   * The mapper that serializes docker-java commands. It is cached because the library creates a new
-   * mapper on every call, and each new mapper introspects all types again.
+   * The mapper for docker-java's commands and responses. All clients share it, because the library
+   * would give each client a new mapper, which introspects all types again.
    */
   private static final ObjectMapper COMMANDS = DockerClientConfig.getDefaultObjectMapper();
 
@@ -75,10 +85,11 @@ public final class EngineConnection implements AutoCloseable {
   private final DockerClient streams;
   private final DockerClient pulls;
   private final Duration limit;
+  private @Nullable EngineDescription description;
 
   private EngineConnection(
       EngineAddress address,
-      DefaultDockerClientConfig config,
+      DockerClientConfig config,
       VersionNegotiation versions,
       DockerHttpClient plain,
       Duration limit) {
@@ -101,7 +112,7 @@ public final class EngineConnection implements AutoCloseable {
    * @throws UnavailableException if no engine answers at the address, or the engine is too old
    */
   public static EngineConnection open(EngineAddress address, Duration limit) {
-    DefaultDockerClientConfig config = config(address);
+    DockerClientConfig config = config(address);
     DockerHttpClient http = http(config, limit);
     try {
       VersionNegotiation versions = new VersionNegotiation(address, http);
@@ -127,14 +138,58 @@ public final class EngineConnection implements AutoCloseable {
    * Configures docker-java from the address alone. The library's default configuration is not used,
    * because it rejects some configuration files that the docker CLI accepts.
    */
-  private static DefaultDockerClientConfig config(EngineAddress address) {
+  private static DockerClientConfig config(EngineAddress address) {
     SSLContext tls =
-        Transports.isLocal(address) || Transports.isPipe(address) ? null : address.tls();
-    return new DefaultDockerClientConfig.Builder()
-        .withDockerHost(address.uri().toString())
-        .withApiVersion(RemoteApiVersion.unknown())
-        .withCustomSslConfig(() -> tls)
-        .build();
+        Transports.isLocal(address)
+            ? trustingNobody()
+            : Transports.isPipe(address) ? null : address.tls();
+    return new DockerClientConfigDelegate(
+        new DefaultDockerClientConfig.Builder()
+            .withDockerHost(address.uri().toString())
+            .withApiVersion(RemoteApiVersion.unknown())
+            .withCustomSslConfig(() -> tls)
+            .build()) {
+      @Override
+      public ObjectMapper getObjectMapper() {
+        return COMMANDS;
+      }
+    };
+  }
+
+  /**
+   * Returns a TLS context for a Unix socket, which never uses it. Without a context, docker-java
+   * would load the JVM's trust store.
+   */
+  private static @Nullable SSLContext trustingNobody() {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(new KeyManager[0], new TrustManager[0], null);
+      return context;
+    } catch (GeneralSecurityException refused) {
+      return null;
+    }
+  }
+
+  /**
+   * Makes Jackson introspect the types that the start of a container needs. This method blocks, and
+   * only saves time if it runs beside other work.
+   */
+  public static void prepareCommands() {
+    for (Class<?> response :
+        List.of(InspectImageResponse.class, InspectContainerResponse.class, Event.class)) {
+      var unused = COMMANDS.readerFor(response);
+    }
+    for (Class<?> request : List.of(CreateContainerCmdImpl.class, HostConfig.class)) {
+      var unused = COMMANDS.writerFor(request);
+    }
+  }
+
+  /** Returns what the engine reports about itself. The first call asks the engine, and blocks. */
+  public synchronized EngineDescription description() {
+    if (description == null) {
+      description = new EngineDescription(this);
+    }
+    return description;
   }
 
   private static DockerHttpClient http(DockerClientConfig config, Duration limit) {

@@ -53,7 +53,7 @@ public final class ContainerTools implements AutoCloseable {
     this.engine = engine;
     PulledImages pulled;
     try {
-      this.description = new EngineDescription(engine);
+      this.description = engine.description();
       pulled = record.apply(description);
     } catch (RuntimeException failure) {
       engine.close();

@@ -992,6 +992,10 @@ final class DockerContainer extends EngineTask
     return super.runProbe(probe, timeout);
   }
 
+  boolean hasAddress() {
+    return details.sockets() != null;
+  }
+
   private ContainerSockets sockets() {
     return Optional.ofNullable(details.sockets()).orElseThrow(() -> unreachable());
   }

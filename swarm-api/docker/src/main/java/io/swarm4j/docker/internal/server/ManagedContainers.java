@@ -4,10 +4,12 @@ import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.EventActor;
 import io.swarm4j.agent.Container;
+import io.swarm4j.agent.Container.ProbeResult;
 import io.swarm4j.agent.OpenContainers;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.store.View;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ManagedContainers {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
+  private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
 
   private final ServerTools server;
   private final WriterGate gate;
@@ -111,6 +115,14 @@ public final class ManagedContainers {
 
   public boolean knows(String id) {
     return byId.containsKey(id);
+  }
+
+  /** Tries a connection to a container. The result is empty if the container has no address. */
+  public Optional<CompletionStage<Boolean>> probePort(String id, int port) {
+    return Optional.ofNullable(byId.get(id))
+        .filter(DockerContainer::hasAddress)
+        .map(
+            found -> found.probe(new Probe.Tcp(port), PROBE_LIMIT).thenApply(ProbeResult::healthy));
   }
 
   /**

@@ -1,0 +1,116 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.internal.Host;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.View;
+import io.swarm4j.store.internal.TaskErrors;
+import io.swarm4j.time.internal.MonotonicTime;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs the first failed task of each version of a service's spec. It receives the changes of the
+ * services that a caller awaits, and those of all services in a swarm with {@code docker()}. When
+ * many services fail together, only the first few are logged.
+ *
+ * <p>The state is confined to the watch loop.
+ */
+public final class FirstFailures {
+  private static final Logger LOG = LoggerFactory.getLogger(FirstFailures.class);
+  private static final int LINES_PER_PERIOD = 10;
+  private static final Duration PERIOD = Duration.ofMinutes(1);
+
+  private final Host whole;
+
+  /** The latest spec version of each service whose failure has been logged. */
+  private final Map<ServiceId, Long> logged = new HashMap<>();
+
+  private @Nullable MonotonicTime periodEnd;
+  private int failuresInPeriod;
+
+  public FirstFailures(Host whole) {
+    this.whole = whole;
+  }
+
+  /** Logs the failures of all services from now on, until the result is closed. */
+  public AutoCloseable followAll() {
+    return whole
+        .watches()
+        .watch(
+            whole.known().revision(),
+            FirstFailures::isFailure,
+            new ChangeFeed.Listener() {
+              @Override
+              public void changed(Commit commit, List<Change> changes) {
+                note(commit.after(), changes);
+              }
+
+              @Override
+              public void lost(long revision) {
+                if (!whole.watches().isClosed()) {
+                  var unused = followAll(); // The new watch ends with the watch loop.
+                }
+              }
+            });
+  }
+
+  private static boolean isFailure(Change change) {
+    return change.after() instanceof Task task
+        && TaskEnds.isOwnFailure(task)
+        && !(change.before() instanceof Task before && before.state().isTerminal());
+  }
+
+  void note(View view, List<Change> changes) {
+    for (Change change : changes) {
+      if (isFailure(change)) {
+        note(view, (Task) change.latest());
+      }
+    }
+  }
+
+  private void note(View view, Task task) {
+    Service service = view.service(task.serviceId());
+    ServiceSpec spec = service == null ? null : service.specAt(task.specVersion());
+    if (spec == null
+        || logged.getOrDefault(task.serviceId(), -1L) >= task.specVersion()
+        || !hasRoom()) {
+      return;
+    }
+    logged.put(task.serviceId(), task.specVersion());
+    TaskStatus shown = TaskErrors.forExplanation(view, task);
+    LOG.warn(
+        "task={} with image={} has failed: {} (further failures of this service are not logged)",
+        view.nameOf(task),
+        spec.task().container().image(),
+        shown.err().isEmpty() ? shown.message() : shown.err());
+  }
+
+  /** Counts a failure, and checks whether the current period may have another line. */
+  private boolean hasRoom() {
+    MonotonicTime now = MonotonicTime.now(whole.watches().loop());
+    if (periodEnd == null || now.isAfter(periodEnd)) {
+      periodEnd = now.plus(PERIOD);
+      failuresInPeriod = 0;
+      View view = whole.known();
+      logged.keySet().removeIf(id -> view.service(id) == null);
+    }
+    if (++failuresInPeriod == LINES_PER_PERIOD + 1) {
+      LOG.warn(
+          "the tasks of further services have failed; call services().explain for the reasons");
+    }
+    return failuresInPeriod <= LINES_PER_PERIOD;
+  }
+}
