@@ -74,7 +74,9 @@
     <grpc.version>1.85.1</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <immutables.version>2.12.3</immutables.version>
-    <jackson.version>2.23.0</jackson.version>
+    <!-- This long-term line of Jackson accepts the annotations 2.20, which Testcontainers 2.0 can put on a user's class path. -->
+    <jackson.version>2.18.13</jackson.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
     <jackson3.version>3.3.0</jackson3.version>
     <jakarta-rest.version>3.1.0</jakarta-rest.version>
     <jmh.version>1.37</jmh.version>
@@ -335,6 +337,12 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <!-- Jackson 3 shares these annotations with Jackson 2, and needs a recent version. -->
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>${jackson-annotations.version}</version>
+      </dependency>
+      <dependency>
         <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-databind</artifactId>
         <version>${jackson3.version}</version>
@@ -372,6 +380,21 @@
           <exclusion>
             <groupId>org.apache.commons</groupId>
             <artifactId>commons-lang3</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.github.docker-java</groupId>
+        <artifactId>docker-java-api</artifactId>
+        <version>${docker-java.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -887,6 +910,20 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <!-- Installs the sources with each artifact, so that an IDE can show the Javadoc. -->
+        <artifactId>maven-source-plugin</artifactId>
+        <version>${source-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -1060,13 +1097,10 @@
           </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>${source-plugin.version}</version>
             <executions>
               <execution>
                 <id>sources</id>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
+                <phase>package</phase>
               </execution>
             </executions>
           </plugin>

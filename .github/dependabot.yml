@@ -15,6 +15,9 @@ updates:
         update-types: [version-update:semver-major]
       - dependency-name: org.springframework.boot:*
         update-types: [version-update:semver-major, version-update:semver-minor]
+      # Later lines do not accept the annotations that Testcontainers brings.
+      - dependency-name: com.fasterxml.jackson:jackson-bom
+        update-types: [version-update:semver-major, version-update:semver-minor]
       # Later versions do not run on JDK 17.
       - dependency-name: com.google.errorprone:error_prone_core
 

@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   The bill of materials that users import. It manages the versions of Swarm4J's own modules, and those of Ratis, on whose
-  details the safety of the data depends. It has no parent, because importing it would otherwise force the parent's other
-  third-party versions on the user's project.
+  details the safety of the data depends. It also manages docker-java, of which Testcontainers 1 would otherwise supply an
+  older part. It has no parent, because importing it would otherwise force the parent's other third-party versions on the user's project.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -125,6 +125,26 @@
         <groupId>io.swarm4j</groupId>
         <artifactId>swarm-api</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.docker-java</groupId>
+        <artifactId>docker-java-api</artifactId>
+        <version>3.7.1</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.docker-java</groupId>
+        <artifactId>docker-java-core</artifactId>
+        <version>3.7.1</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.docker-java</groupId>
+        <artifactId>docker-java-transport</artifactId>
+        <version>3.7.1</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.docker-java</groupId>
+        <artifactId>docker-java-transport-zerodep</artifactId>
+        <version>3.7.1</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

@@ -43,6 +43,10 @@
     </dependency>
     <!-- These are dependencies of docker-java. They are declared here so that users get the tested versions. -->
     <dependency>
+      <groupId>com.github.docker-java</groupId>
+      <artifactId>docker-java-api</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
     </dependency>

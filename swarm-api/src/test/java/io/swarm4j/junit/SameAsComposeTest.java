@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -141,7 +142,11 @@ class SameAsComposeTest {
 
   private static List<JsonNode> inspect(Stream<String> ids) throws IOException {
     String json = docker(Stream.concat(Stream.of("inspect"), ids).toArray(String[]::new));
-    return new ObjectMapper().readTree(json).valueStream().toList();
+    return elements(new ObjectMapper().readTree(json)).toList();
+  }
+
+  private static Stream<JsonNode> elements(JsonNode array) {
+    return StreamSupport.stream(array.spliterator(), false);
   }
 
   private static Observation observe() throws IOException {
@@ -209,7 +214,7 @@ class SameAsComposeTest {
     }
     String text = node.toString();
     if (node.isArray() && !path.matches(".*\\.(Cmd|Entrypoint)")) {
-      text = node.valueStream().map(JsonNode::toString).sorted().toList().toString();
+      text = elements(node).map(JsonNode::toString).sorted().toList().toString();
     }
     if (!text.matches("null|false|0|\"\"|\\[]")) {
       // The engine accepts a capability with or without its prefix.

@@ -14,6 +14,7 @@ import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDescription;
 import io.swarm4j.docker.internal.client.EngineFailures;
 import io.swarm4j.docker.internal.client.EngineWatch;
+import io.swarm4j.docker.internal.client.IncompatibleLibraries;
 import io.swarm4j.docker.internal.client.RetryQueue;
 import io.swarm4j.docker.internal.container.ContainerAdmission;
 import io.swarm4j.docker.internal.container.ContainerTools;
@@ -128,6 +129,8 @@ public final class DockerRuntime implements Runtime {
   private final @Nullable TransientObjects transients;
 
   private final AtomicBoolean collecting = new AtomicBoolean();
+
+  private final AtomicBoolean hasConnected = new AtomicBoolean();
 
   /** Ends an adoption that is in progress when the runtime is closed or detached. */
   private final CompletableFuture<List<Container>> released = new CompletableFuture<>();
@@ -436,7 +439,10 @@ public final class DockerRuntime implements Runtime {
 
     @Override
     public void connected() {
-      description.refresh();
+      // The description is still current if the first connection succeeds at once.
+      if (hasConnected.getAndSet(true) || watch.outage().isPresent()) {
+        description.refresh();
+      }
       startFailures.reset();
     }
 
@@ -764,7 +770,8 @@ public final class DockerRuntime implements Runtime {
     }
 
     EngineConnection connect() {
-      return EngineConnection.open(address.get(), answerLimit);
+      return IncompatibleLibraries.explaining(
+          () -> EngineConnection.open(address.get(), answerLimit));
     }
 
     /**

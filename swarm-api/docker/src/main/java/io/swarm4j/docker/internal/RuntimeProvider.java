@@ -5,6 +5,7 @@ import io.swarm4j.compose.Stack;
 import io.swarm4j.docker.DockerRuntime;
 import io.swarm4j.docker.internal.client.EngineConnection;
 import io.swarm4j.docker.internal.client.EngineDiscovery;
+import io.swarm4j.docker.internal.client.IncompatibleLibraries;
 import io.swarm4j.docker.internal.pod.PodRuntimes;
 import io.swarm4j.internal.ContainerRuntimes;
 import io.swarm4j.model.SwarmException;
@@ -22,7 +23,7 @@ public final class RuntimeProvider implements ContainerRuntimes.Provider {
   @Override
   public Optional<String> obstacle() {
     try {
-      EngineDiscovery.ofProcess().connect(ANSWER_LIMIT).close();
+      IncompatibleLibraries.explaining(() -> connect(ANSWER_LIMIT)).close();
       return Optional.empty();
     } catch (SwarmException absent) {
       return Optional.of(String.valueOf(absent.getMessage()));
@@ -39,6 +40,11 @@ public final class RuntimeProvider implements ContainerRuntimes.Provider {
     return new PodRuntimes(
         time,
         stacks,
-        () -> EngineDiscovery.ofProcess().connect(EngineConnection.DEFAULT_ANSWER_LIMIT));
+        () ->
+            IncompatibleLibraries.explaining(() -> connect(EngineConnection.DEFAULT_ANSWER_LIMIT)));
+  }
+
+  private static EngineConnection connect(Duration limit) {
+    return EngineDiscovery.ofProcess().connect(limit);
   }
 }
