@@ -58,7 +58,7 @@ class LaggingFollowerTest {
       Map.ofEntries(
           Map.entry(
               Swarm.class,
-              "as audit auditReport await close configs control counts detach doctor equals faults hashCode history imageResolver jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems quotas rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches workers"),
+              "as audit auditReport await awaitClosed close configs control counts detach doctor equals faults hashCode history imageResolver jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems quotas rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches workers"),
           Map.entry(WorkerOperations.class, "get list"),
           Map.entry(
               Services.class,
