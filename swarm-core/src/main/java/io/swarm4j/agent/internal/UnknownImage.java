@@ -21,7 +21,7 @@ public final class UnknownImage {
             + known
             + "); register Java code or a Program for it, add a stand-in, or leave the service out."
             + " Swarm.builder().standIns(stack) adds the stand-ins for common databases and brokers."
-            + " To run it as a container, add the artifact swarm-docker and call Swarm.builder().docker()";
+            + " To run it as a container, call Swarm.builder().docker() and add the artifact swarm-docker";
     return new TaskFailure(new Reason.Image(image, text), text);
   }
 }
