@@ -272,6 +272,21 @@ class RebalanceTest {
     }
   }
 
+  @Test
+  void aServiceIsConvergedAfterAFailedMoveHasLeftItsTaskRunning() {
+    UpdatePolicy startFirst = UpdatePolicy.builder().order(UpdateOrder.START_FIRST).build();
+    run(ServiceSpec.of("web", "web").withReplicas(6).withUpdate(startFirst));
+    List<Task> before = sim.running("web");
+    sim.behave("web", SimulatedImage.builder().startFailure(1).build());
+    sim.nodes().availability("w3", Availability.ACTIVE);
+
+    assertThat(rebalanced().message()).contains("failed on w3");
+    sim.pass(LONG);
+
+    sim.converged("web");
+    assertThat(sim.running("web")).isEqualTo(before);
+  }
+
   private void run(ServiceSpec spec) {
     sim.services().create(spec);
     sim.converged(spec.name());

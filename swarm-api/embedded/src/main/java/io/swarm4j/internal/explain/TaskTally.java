@@ -89,7 +89,8 @@ public record TaskTally(
 
   /**
    * Returns a copy of this tally that also counts the tasks that have completed or failed and will
-   * not be restarted. Only the newest task of each slot is counted.
+   * not be restarted. Only the newest task of a slot is counted, and only if no task of the slot
+   * should run.
    *
    * <p>This method may also postpone {@code steadyAt}, which is the time from which the service
    * counts as stable. A task that replaces a crashed task must run for longer before it counts.
@@ -102,6 +103,11 @@ public record TaskTally(
     for (SlotKey slot : view.slotsOf(service.id())) {
       List<Task> tasks = view.tasksIn(service.id(), slot);
       tasks.sort(OLDEST_FIRST);
+      // A task keeps running if the newer task that should have replaced it has failed.
+      while (!tasks.get(tasks.size() - 1).isDesiredAlive()
+          && tasks.stream().anyMatch(Task::isDesiredAlive)) {
+        tasks.remove(tasks.size() - 1);
+      }
       Task newest = tasks.get(tasks.size() - 1);
       if (newest.isDesiredAlive()) {
         proven = latest(proven, stableAt(view, service, tasks, steady));
