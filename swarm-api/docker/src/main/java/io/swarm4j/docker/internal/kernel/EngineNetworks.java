@@ -234,6 +234,15 @@ public final class EngineNetworks {
     }
   }
 
+  /** Checks whether the engine has a network of this name that must be replaced for an overlay. */
+  boolean hasOtherGateways(String name, Overlay overlay) {
+    try {
+      return !hasGateways(engine.calls().inspectNetworkCmd().withNetworkId(name).exec(), overlay);
+    } catch (NotFoundException absent) {
+      return false;
+    }
+  }
+
   private static boolean hasGateways(Network present, Overlay overlay) {
     List<String> gateways =
         present.getIpam().getConfig().stream().map(Ipam.Config::getGateway).toList();

@@ -1,6 +1,7 @@
 package io.swarm4j.docker.internal.kernel;
 
 import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.model.ContainerNetwork;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.ContainerNetworking;
 import io.swarm4j.docker.internal.client.EngineConnection;
@@ -121,6 +122,38 @@ public final class KernelNetworking implements ContainerNetworking {
         nameservers.stream().limit(1).toList(),
         Map.of(),
         List.of());
+  }
+
+  /**
+   * Checks whether a task cannot get its networks while another container exists. That container
+   * has the task's address, or keeps an outdated network with the same subnet on the engine. This
+   * method blocks.
+   *
+   * @param endpoints the other container's endpoints, by the names of the engine's networks
+   */
+  public boolean isBlockedBy(TaskContext task, Map<String, ContainerNetwork> endpoints) {
+    if (task.task().attachments().isEmpty()) {
+      return false;
+    }
+    Map<NetworkId, Overlay> overlays =
+        await(node.thenCompose(present -> present.ready(task.task())), "the task's networks");
+    for (Attachment attachment : task.task().attachments()) {
+      Overlay overlay = overlays.get(attachment.network());
+      String name = EngineNetworks.PREFIX + attachment.network();
+      for (Map.Entry<String, ContainerNetwork> endpoint : endpoints.entrySet()) {
+        String held = Objects.requireNonNullElse(endpoint.getValue().getIpAddress(), "");
+        if (overlay != null
+            && endpoint.getKey().startsWith(EngineNetworks.PREFIX)
+            && !held.isEmpty()
+            && overlay.subnet().contains(Ip.parse(held))
+            && (Ip.parse(held).equals(attachment.address())
+                || !endpoint.getKey().equals(name)
+                || networks.hasOtherGateways(name, overlay))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private synchronized NetworkEndpoint joinLan(Task task, Network network) {

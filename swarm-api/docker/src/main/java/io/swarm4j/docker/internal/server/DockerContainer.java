@@ -3,8 +3,10 @@ package io.swarm4j.docker.internal.server;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Event;
 import com.github.dockerjava.api.model.ExposedPort;
+import com.github.dockerjava.api.model.NetworkSettings;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.HealthCallback;
 import io.swarm4j.agent.Interaction;
@@ -32,6 +34,7 @@ import io.swarm4j.docker.internal.container.DockerHealthChecks;
 import io.swarm4j.docker.internal.container.EngineAttachment;
 import io.swarm4j.docker.internal.container.EngineContainers;
 import io.swarm4j.docker.internal.container.EngineTask;
+import io.swarm4j.docker.internal.kernel.KernelNetworking;
 import io.swarm4j.docker.internal.server.ContainerLifecycle.Ending;
 import io.swarm4j.docker.internal.server.ContainerLifecycle.Progress;
 import io.swarm4j.model.ContainerHostName;
@@ -332,7 +335,8 @@ final class DockerContainer extends EngineTask
   private void obtainImage(TaskContext task) throws InterruptedException {
     image = server.retrying().get(() -> ensureImage(task), () -> !lifecycle.isAbandoned());
     pull = null;
-    awaitFormerWriters(task);
+    awaitPredecessors(() -> registry.gate().formerWriter(task), "writes to its volume");
+    awaitPredecessors(() -> formerHolder(task), "holds its network");
   }
 
   private void create(TaskContext task) throws InterruptedException {
@@ -368,22 +372,46 @@ final class DockerContainer extends EngineTask
     }
   }
 
-  /** Blocks while a container that should no longer run writes to a volume of the task. */
-  private void awaitFormerWriters(TaskContext task) throws InterruptedException {
+  /**
+   * Returns a task whose container keeps the given task from its overlay networks. The node has
+   * adopted that container without getting an assignment for it, as after a restore, and removes
+   * it.
+   */
+  private Optional<TaskId> formerHolder(TaskContext task) {
+    KernelNetworking kernel = server.kernel();
+    if (kernel == null || NetworkLookup.ofNode(task.task(), task.service()) != null) {
+      return Optional.empty();
+    }
+    return registry.byId().values().stream()
+        .filter(
+            other ->
+                other.adopted != null
+                    && other.resumed == null
+                    && kernel.isBlockedBy(task, endpoints(other.adopted)))
+        .map(DockerContainer::task)
+        .findFirst();
+  }
+
+  private static Map<String, ContainerNetwork> endpoints(InspectContainerResponse found) {
+    NetworkSettings settings = found.getNetworkSettings();
+    return settings == null || settings.getNetworks() == null ? Map.of() : settings.getNetworks();
+  }
+
+  /** Blocks while a container that should no longer run stands in the task's way. */
+  private void awaitPredecessors(Supplier<Optional<TaskId>> search, String obstacle)
+      throws InterruptedException {
     for (boolean first = true; !lifecycle.isAbandoned(); first = false) {
-      Optional<TaskId> writer =
-          server
-              .retrying()
-              .getRetryingServerErrors(
-                  () -> registry.gate().formerWriter(task), () -> !lifecycle.isAbandoned());
-      if (writer.isEmpty()) {
+      Optional<TaskId> former =
+          server.retrying().getRetryingServerErrors(search::get, () -> !lifecycle.isAbandoned());
+      if (former.isEmpty()) {
         return;
       } else if (first) {
         LOG.info(
-            "task={} waits, because the container of task {} still writes to its volume; run swarm4j doctor if this lasts",
+            "task={} waits, because the container of task {} still {}; run swarm4j doctor if this lasts",
             name,
-            writer.get());
-        progress.accept(new Reason.AwaitingPredecessor(writer.get()));
+            former.get(),
+            obstacle);
+        progress.accept(new Reason.AwaitingPredecessor(former.get()));
       }
       Times.sleep(WRITER_POLL_MILLIS);
     }
