@@ -842,10 +842,12 @@ public final class SwarmNodeBuilder {
    * @return the running node, which the caller must close
    * @throws io.swarm4j.model.NotFoundException if the file does not exist
    * @throws ConflictException if the data directory already holds a node, if the configured members
-   *     still run the swarm and have a leader, or if the backup is that of an embedded swarm
+   *     still run the swarm and have a leader, if another node has the host's kernel data plane, or
+   *     if the backup is that of an embedded swarm. The restore can then be repeated
    * @throws SwarmException if the backup is damaged or the key is wrong
    */
   public SwarmNode restore(Path file, String key) {
+    checkMembership();
     Recovery recovery = recovery();
     recovery.restore(
         file,
@@ -855,7 +857,12 @@ public final class SwarmNodeBuilder {
             RestoreCheck.requireNoWorkingCluster(swarm, members, secrets, recovery.settings());
           }
         });
-    return start();
+    try {
+      return start();
+    } catch (ConflictException refused) {
+      Closeables.undoAfter(refused, recovery::undoRestore);
+      throw refused;
+    }
   }
 
   /**

@@ -164,6 +164,29 @@ class NodeRecoveryTest {
         .containsExactly(returned.id());
   }
 
+  @Test
+  void aRestoreThatTheRuntimeRefusesLeavesNoFileAndCanBeRepeated() throws IOException {
+    SwarmNode first = nodes.manager();
+    first.swarm().services().create(TestNodes.idle("web", 1));
+    Path backup = root.resolve("backup");
+    String key = first.backup(backup);
+    first.close();
+    SwarmNodeBuilder refusing =
+        nodes
+            .builder("n1")
+            .runtime(
+                (node, time, loop) -> {
+                  throw new ConflictException("another node uses this host");
+                });
+
+    assertThatThrownBy(() -> refusing.restore(backup, key))
+        .hasMessage("another node uses this host");
+
+    assertThat(files(root.resolve("n1"))).isEmpty();
+    assertThat(nodes.own(nodes.builder("n1").restore(backup, key)).swarm().services().list())
+        .hasSize(1);
+  }
+
   private SwarmNodeBuilder withVolumes(String name, List<Volumes.Held> held) {
     return nodes
         .builder(name)

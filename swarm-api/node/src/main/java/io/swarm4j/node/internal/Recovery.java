@@ -13,6 +13,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.node.internal.config.NodeDirectory;
 import io.swarm4j.node.internal.config.NodeDirectory.Memory;
 import io.swarm4j.node.internal.config.NodeSettings;
+import io.swarm4j.node.internal.formation.FormationFile;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.SwarmAuthority;
 import io.swarm4j.raft.RaftLog;
@@ -138,6 +139,21 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
           return directory;
         });
     warnOfRevocations(state);
+  }
+
+  /**
+   * Deletes what {@link #restore} has written, after the restored node has refused to start. Does
+   * nothing if the node has taken over the swarm, because it may then have stored further writes.
+   */
+  public void undoRestore() {
+    open(
+        directory -> {
+          if (awaitsTakeOver(directory)) {
+            new FormationFile(settings.directory()).delete();
+            directory.clear();
+          }
+          return directory;
+        });
   }
 
   private static void warnOfRevocations(View state) {

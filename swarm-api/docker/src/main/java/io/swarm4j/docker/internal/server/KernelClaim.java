@@ -96,7 +96,7 @@ public final class KernelClaim {
       throw new ConflictException(
           "a host has only one kernel data plane, and "
               + other
-              + " uses it; choose the user-space data plane (--data-plane user-space), or "
+              + " uses it; give this node the user-space data plane, or "
               + (runs
                   ? "stop that node first"
                   : "remove that node's containers if it is gone for good"));

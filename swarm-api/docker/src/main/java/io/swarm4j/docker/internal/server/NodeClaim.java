@@ -130,12 +130,11 @@ public final class NodeClaim {
             + holder.node()
             + ")"
             + (holder.directory().isEmpty() ? "" : " with the data directory " + holder.directory())
-            + " uses it; choose the user-space data plane (--data-plane user-space), or "
+            + " uses it; "
             + (other.runs()
                 ? "stop that node first"
-                : "start and stop that node, or remove its tasks with 'swarm4j clean-up --data "
-                    + holder.directory()
-                    + "'"));
+                : "start and stop that node, or move its data directory away if this node replaces it")
+            + ", or give this node the user-space data plane");
   }
 
   /** Checks whether the process of another node provably runs. */
