@@ -193,7 +193,7 @@ public final class Dispatcher implements Reconciler {
             closed = true;
             Session present = session;
             if (present != null) {
-              liveness.disconnected(present, NodeLiveness.SEEKING);
+              liveness.connectionLost(present);
             }
           });
     }
@@ -297,7 +297,7 @@ public final class Dispatcher implements Reconciler {
     } else if (peer.session == session) {
       open(session, register.inventory());
       if (peer.closed) {
-        liveness.disconnected(session, NodeLiveness.SEEKING);
+        liveness.connectionLost(session);
       }
     }
   }

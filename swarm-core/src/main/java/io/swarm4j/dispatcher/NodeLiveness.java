@@ -12,6 +12,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.DockerTiming;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.model.internal.RestartNotice;
@@ -29,14 +30,17 @@ import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import io.swarm4j.volume.internal.VolumeCopies;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +55,8 @@ import org.slf4j.LoggerFactory;
  * not down as unknown, and gives them time to register again.
  *
  * <p>A node that has announced a restart is not marked as down for the time that it has asked for.
- * This does not affect the {@link Leases} of its fenced tasks. This class is confined to the
- * manager's loop.
+ * This does not affect the {@link Leases} of its fenced tasks. A node with a {@link CrashNotice} is
+ * marked as down when its lease expires. This class is confined to the manager's loop.
  */
 final class NodeLiveness {
   /** The maximum number of requests to delete a volume that one heartbeat response carries. */
@@ -64,6 +68,8 @@ final class NodeLiveness {
   private static final String SILENT = "heartbeat failure";
   private static final String CLOSING = "the node is shutting down";
   private static final String RESTARTING = "the node is restarting, and its tasks keep running";
+  private static final String CRASHED =
+      "the node has lost its connection, and its containers may still run";
   private static final String NOT_BACK = "the node did not return from its restart";
   private static final double HEARTBEAT_JITTER = 0.1;
 
@@ -89,6 +95,9 @@ final class NodeLiveness {
 
   /** When each node without a session has last reported that its runtime is unavailable. */
   private final Map<NodeId, MonotonicTime> unfitAt = new HashMap<>();
+
+  /** The nodes whose connection has closed without a goodbye, and that have not reported since. */
+  private final Set<NodeId> vanished = new HashSet<>();
 
   private final Deque<NodeId> unmarked = new ArrayDeque<>();
   private final ReconnectGrace reconnectGrace;
@@ -123,6 +132,7 @@ final class NodeLiveness {
     disconnectedAt.remove(session.node);
     restarts.remove(session.node);
     unfitAt.remove(session.node);
+    vanished.remove(session.node);
     groupChanges.forget(session.node);
     session.lastContact = MonotonicTime.now(loop);
     session.heartbeatPeriod = period();
@@ -216,7 +226,9 @@ final class NodeLiveness {
     } else if (control == null
         || !groupChanges.defer(control, node, later -> markExpired(later, id))) {
       LOG.info("node {} ({}) is down: its lease has expired", node.hostname(), id);
-      Node down = node.withStatus(node.status().withLeaseExpired(tx.now()));
+      // The delay of a ReplaceAfter policy has been running since the crash.
+      Instant since = CrashNotice.isAwaited(node) ? node.status().since() : tx.now();
+      Node down = node.withStatus(node.status().withLeaseExpired(since));
       tx.put(down);
       scheduleOrphaning(down);
     }
@@ -233,6 +245,7 @@ final class NodeLiveness {
       return;
     }
     unfitAt.put(id, MonotonicTime.now(loop));
+    vanished.remove(id);
     NodeStatus status = node.status();
     boolean known = status.state() == NodeState.DOWN || status.state() == NodeState.DISCONNECTED;
     if (!known) {
@@ -323,6 +336,14 @@ final class NodeLiveness {
           new ToNode.Refused("no heartbeat for " + silent.toMillis() + " ms"));
       write(tx -> mark(tx, session.node, NodeState.DOWN, SILENT));
     }
+  }
+
+  /** Ends a session whose connection has closed without a goodbye. */
+  void connectionLost(Session session) {
+    if (sessions.isOpen(session) && !session.closing) {
+      vanished.add(session.node);
+    }
+    disconnected(session, SEEKING);
   }
 
   void disconnected(Session session, String why) {
@@ -442,12 +463,28 @@ final class NodeLiveness {
             if (isAloneAndWaitsForRuntime(tx, node)) {
               disconnectedAt.remove(node.id());
               awaitReconnect(node);
+            } else if (hasCrashed(tx, then)) {
+              LOG.info(
+                  "node {} ({}) has not reconnected; its containers stay until its lease expires",
+                  then.hostname(),
+                  then.id());
+              tx.put(
+                  then.withDescription(CrashNotice.add(then.description()))
+                      .withStatus(then.status().to(NodeState.DISCONNECTED, CRASHED, tx.now())));
             } else {
               String why = node.status().message();
               mark(tx, node.id(), NodeState.DOWN, why.equals(SEEKING) ? SILENT : why);
             }
           });
     }
+  }
+
+  /** Checks whether a node gets a {@link CrashNotice}, whose wait the node's lease timer ends. */
+  private boolean hasCrashed(Transaction tx, Node node) {
+    return vanished.contains(node.id())
+        && silence.isRunning(node.id())
+        && !sessions.isConnected(node.id())
+        && CrashNotice.isPossible(tx.cluster(), node);
   }
 
   /**
@@ -521,6 +558,7 @@ final class NodeLiveness {
     disconnectedAt.remove(node);
     restarts.remove(node);
     unfitAt.remove(node);
+    vanished.remove(node);
     groupChanges.forget(node);
     silence.cancel(node);
   }
@@ -637,6 +675,7 @@ final class NodeLiveness {
     registrations.clear();
     disconnectedAt.clear();
     restarts.clear();
+    vanished.clear();
     unmarked.clear();
   }
 

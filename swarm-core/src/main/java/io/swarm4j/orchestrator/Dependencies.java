@@ -14,6 +14,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.orchestrator.internal.LostTasks;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Locale;
@@ -254,8 +255,6 @@ final class Dependencies {
   /** Checks whether a task has not terminated yet and is on a node that is not down. */
   private static boolean isStillStopping(State state, Task task) {
     Node node = task.nodeId() == null ? null : state.node(task.nodeId());
-    return !task.state().isTerminal()
-        && node != null
-        && node.status().state() != Node.NodeState.DOWN;
+    return !task.state().isTerminal() && node != null && !LostTasks.includes(state, task, node);
   }
 }

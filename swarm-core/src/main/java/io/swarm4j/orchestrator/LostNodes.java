@@ -13,8 +13,10 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.orchestrator.internal.LostTasks;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.VolumeHomes;
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the tasks of a drained, down or removed node are replaced. For a node that is down,
  * the service's {@link DisconnectPolicy} chooses between immediately, after a delay and never. The
- * cluster's storm limit caps the number of simultaneous replacements.
+ * cluster's storm limit caps the number of simultaneous replacements. A node with a {@link
+ * CrashNotice} counts as down for its Java tasks and fenced tasks.
  */
 final class LostNodes {
   /**
@@ -115,7 +118,7 @@ final class LostNodes {
     Node node = tx.node(task.nodeId());
     return node == null
         ? VolumeHomes.removedHome(tx, task).isEmpty()
-        : (node.mustBeEmpty()
+        : ((node.mustBeEmpty() || LostTasks.includes(tx, task, node))
             && !task.state().isBefore(TaskState.ASSIGNED)
             && !GuestServices.isGuest(tx.specOf(task)));
   }
@@ -133,7 +136,7 @@ final class LostNodes {
   boolean mustGo(Transaction tx, Service service, Task task, NodeId id) {
     Node node = tx.node(id);
     if (node == null
-        || node.status().state() != NodeState.DOWN
+        || !LostTasks.includes(tx, task, node)
         || node.spec().availability() == Availability.DRAIN) {
       return true;
     }
@@ -218,7 +221,9 @@ final class LostNodes {
    */
   void moves(Transaction tx, NodeId node, @Nullable Task successor) {
     Node from = tx.node(node);
-    if (successor != null && from != null && from.status().state() == NodeState.DOWN) {
+    if (successor != null
+        && from != null
+        && (from.status().state() == NodeState.DOWN || CrashNotice.isAwaited(from))) {
       TaskId id = successor.id();
       moving.put(id, control.now());
       control.after(
@@ -255,7 +260,7 @@ final class LostNodes {
   static boolean survives(Transaction tx, Service service, NodeId id) {
     Node node = tx.node(id);
     return node != null
-        && node.status().state() == NodeState.DOWN
+        && (node.status().state() == NodeState.DOWN || CrashNotice.isAwaited(node))
         && node.spec().availability() != Availability.DRAIN
         && prefersOriginal(service);
   }

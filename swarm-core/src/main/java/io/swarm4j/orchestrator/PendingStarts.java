@@ -10,7 +10,9 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.orchestrator.internal.LostTasks;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -190,7 +192,7 @@ final class PendingStarts {
     return FenceGate.mayHold(tx, old)
         || (node != null
             && !old.state().isTerminal()
-            && isReachable(node)
+            && !LostTasks.includes(tx, old, node)
             && !old.status().isStopping());
   }
 
@@ -205,10 +207,6 @@ final class PendingStarts {
 
   static @Nullable Node nodeOf(Transaction tx, Task task) {
     return task.nodeId() == null ? null : tx.node(task.nodeId());
-  }
-
-  private static boolean isReachable(Node node) {
-    return node.status().state() != Node.NodeState.DOWN;
   }
 
   /**
@@ -232,7 +230,7 @@ final class PendingStarts {
       giveUpLater(tx, predecessor);
       Task task = tx.task(predecessor);
       Node node = task == null ? null : nodeOf(tx, task);
-      if (node != null && !isReachable(node)) {
+      if (task != null && node != null && LostTasks.includes(tx, task, node)) {
         lost(node, tx); // The node was already down when the replacement began to wait.
       }
     }
@@ -303,7 +301,9 @@ final class PendingStarts {
     Node node = task == null ? null : nodeOf(tx, task);
     if (task != null
         && node != null
-        && (isReachable(node) ? restarting.wasAwayAfter(node, since) : isAwaitedThere(tx, task))) {
+        && (LostTasks.includes(tx, task, node)
+            ? isAwaitedThere(tx, task)
+            : CrashNotice.isAwaited(node) || restarting.wasAwayAfter(node, since))) {
       giveUpLater(tx, predecessor);
     } else {
       ended(predecessor, tx);
@@ -327,7 +327,8 @@ final class PendingStarts {
         ended(predecessor, tx);
       } else if (node.id().equals(task.nodeId())
           && !FenceGate.mayHold(tx, task)
-          && (tx.node(node.id()) == null || !isAwaitedThere(tx, task))) {
+          && (tx.node(node.id()) == null
+              || (LostTasks.includes(tx, task, node) && !isAwaitedThere(tx, task)))) {
         ended(predecessor, tx);
       }
     }

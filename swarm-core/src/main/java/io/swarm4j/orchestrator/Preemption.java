@@ -3,7 +3,6 @@ package io.swarm4j.orchestrator;
 import io.swarm4j.model.Affinity;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.Node;
-import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -13,6 +12,7 @@ import io.swarm4j.model.TaskStatus.Mark;
 import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.TaskWaits;
+import io.swarm4j.orchestrator.internal.LostTasks;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -217,7 +217,7 @@ public final class Preemption implements Reconciler {
     return task != null
         && !task.state().isTerminal()
         && node != null
-        && node.status().state() != NodeState.DOWN;
+        && !LostTasks.includes(state, task, node);
   }
 
   private void makeRoom(Transaction tx, Task task) {

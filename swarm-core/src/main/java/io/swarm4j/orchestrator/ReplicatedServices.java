@@ -1,7 +1,6 @@
 package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.Node;
-import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
@@ -10,6 +9,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.orchestrator.internal.LostTasks;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.StopgapSlots;
@@ -291,7 +291,7 @@ final class ReplicatedServices {
       restarts.restart(tx, service, task, LostNodes.reason(from, node), "");
       return;
     }
-    if (from != null && from.status().state() != NodeState.DOWN) {
+    if (from != null && !LostTasks.includes(tx, task, from)) {
       restarts
           .moves()
           .leave(

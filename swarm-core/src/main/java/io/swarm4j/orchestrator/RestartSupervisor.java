@@ -13,6 +13,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.TaskEnds;
@@ -144,7 +145,9 @@ public final class RestartSupervisor implements Reconciler {
         }
         taskChanged(task, change.after() == null, tx);
       } else if (change.latest() instanceof Node node) {
-        if (change.after() == null || node.status().state() == Node.NodeState.DOWN) {
+        if (change.after() == null
+            || node.status().state() == Node.NodeState.DOWN
+            || CrashNotice.isAwaited(node)) {
           starts.lost(node, tx);
         }
       } else if (change.before() instanceof Service service && change.after() == null) {

@@ -512,7 +512,7 @@ final class Rollout {
     NodeId homeId = LocalData.isKept(present.spec()) ? LocalData.home(tx, service, slot) : null;
     Node home = homeId == null ? null : tx.node(homeId);
     if (home != null
-        && DataPolicies.isExpectedBack(home)
+        && DataPolicies.isExpectedBack(home, present.spec())
         && restarts.placements().allows(present.spec(), home)) {
       return false;
     }

@@ -9,6 +9,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.Durations;
 import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.orchestrator.internal.LostTasks;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
@@ -161,7 +162,7 @@ final class RunDeadlines {
     }
     Node node = task.isDesiredAlive() && task.holdsNode() ? PendingStarts.nodeOf(tx, task) : null;
     return node != null
-        && node.status().state() != NodeState.DOWN
+        && !LostTasks.includes(tx, task, node)
         && (node.status().state() != NodeState.READY || LostNodes.isCutOff(task));
   }
 }

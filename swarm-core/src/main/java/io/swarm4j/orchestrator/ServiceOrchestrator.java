@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
@@ -199,7 +200,7 @@ public final class ServiceOrchestrator implements Reconciler {
   }
 
   private void nodeChanged(@Nullable Node before, Node node, boolean deleted, Transaction tx) {
-    if (deleted || node.mustBeEmpty()) {
+    if (deleted || node.mustBeEmpty() || CrashNotice.isAwaited(node)) {
       markTasksOn(node.id(), tx);
     }
     if (before == null || deleted || concernsPlacement(before, node)) {

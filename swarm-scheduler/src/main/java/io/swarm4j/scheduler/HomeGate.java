@@ -5,6 +5,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.scheduler.internal.Eligibility;
@@ -56,7 +57,7 @@ final class HomeGate {
       return false;
     }
     Node home = follows ? null : home(task, tx);
-    if (home == null || !DataPolicies.isExpectedBack(home)) {
+    if (home == null || !DataPolicies.isExpectedBack(home, tx.specOf(task))) {
       return true;
     }
     explain(task, home, tx);
@@ -77,7 +78,8 @@ final class HomeGate {
         continue;
       }
       Node home = home(task, tx);
-      if (home != null && (DataPolicies.isExpectedBack(home) || isCatchingUp(home, tx))) {
+      if (home != null
+          && (DataPolicies.isExpectedBack(home, tx.specOf(task)) || isCatchingUp(home, tx))) {
         explain(task, home, tx);
       } else if (delay(task, tx) != null) {
         hasDelayed = true;
@@ -140,6 +142,8 @@ final class HomeGate {
   private static String activity(Node home) {
     if (RestartNotice.isAway(home)) {
       return "is restarting";
+    } else if (CrashNotice.isAwaited(home)) {
+      return "has lost its connection";
     }
     return home.isSchedulable()
         ? "is stopping earlier tasks"

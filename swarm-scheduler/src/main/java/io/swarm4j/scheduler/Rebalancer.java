@@ -9,6 +9,7 @@ import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.Control;
@@ -51,6 +52,12 @@ public final class Rebalancer implements Reconciler {
 
   /** Whether the rebalancing has no moves left, and is only waiting for roll-outs to finish. */
   private boolean waits;
+
+  /**
+   * The start of the last rebalancing that only a node's return from a crash has caused. Such a
+   * rebalancing moves no containers, because the crash has displaced none.
+   */
+  private @Nullable Instant afterCrash;
 
   /**
    * Creates a rebalancer that moves tasks through {@code restarts}, and chooses their nodes
@@ -105,10 +112,20 @@ public final class Rebalancer implements Reconciler {
       if (tx.cluster().spec().rebalance()
           && changes.stream()
               .anyMatch(change -> makesNodeAvailable(change) || wasPassedOver(change, present))) {
+        boolean spares =
+            changes.stream()
+                .noneMatch(
+                    change ->
+                        addsRoom(change)
+                            || (wasPassedOver(change, present) && !sparesContainers(present)));
+        afterCrash = spares ? tx.now() : null;
         tx.put(tx.cluster().withRebalancing(Rebalancing.begun(tx.now())));
       }
       end();
       return;
+    }
+    if (changes.stream().anyMatch(Rebalancer::addsRoom)) {
+      afterCrash = null;
     }
     int moved = present.moved();
     String failure = null;
@@ -155,6 +172,23 @@ public final class Rebalancer implements Reconciler {
     return change.after() instanceof Node after
         && after.isSchedulable()
         && !(change.before() instanceof Node before && before.isSchedulable());
+  }
+
+  /** Checks whether a change makes a node available that does not return from a crash. */
+  private static boolean addsRoom(Change change) {
+    return makesNodeAvailable(change) && !CrashNotice.isAwaited((Node) change.before());
+  }
+
+  private boolean sparesContainers(@Nullable Rebalancing rebalancing) {
+    return rebalancing != null && rebalancing.since().equals(afterCrash);
+  }
+
+  private void settleContainers(Transaction tx) {
+    for (Node node : tx.nodes()) {
+      tx.tasksOn(node.id()).stream()
+          .filter(task -> task.isDesiredAlive() && CrashNotice.isContainer(node, tx.specOf(task)))
+          .forEach(task -> settled.add(task.id()));
+    }
   }
 
   /**
@@ -229,6 +263,9 @@ public final class Rebalancer implements Reconciler {
    * rolled out.
    */
   private void next(Transaction tx, Rebalancing present, int moved) {
+    if (sparesContainers(present)) {
+      settleContainers(tx);
+    }
     List<Move> moves;
     do {
       moves = BalancingMoves.find(tx, options, settled, tx.now());

@@ -12,6 +12,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.QuotaAmounts;
+import io.swarm4j.orchestrator.internal.LostTasks;
 import io.swarm4j.scheduler.internal.Eligibility;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
@@ -111,8 +112,8 @@ final class ScopeUsage {
   private boolean holds(Task task) {
     Node node = task.nodeId() == null ? null : state.node(task.nodeId());
     return node != null
-        && node.status().state() != Node.NodeState.DOWN
         && task.holdsNode()
+        && !LostTasks.includes(state, task, node)
         && !task.state().isBefore(TaskState.ASSIGNED);
   }
 

@@ -20,6 +20,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
+import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.StoreTransaction;
@@ -134,6 +135,15 @@ class HomeGateTest {
 
     tx.put(earlier.withStatus(earlier.status().withState(TaskState.SHUTDOWN)));
     assertThat(waitsAfterRelease(gate)).isFalse();
+  }
+
+  @Test
+  void containerWaitsForItsCrashedHome() {
+    NodeDescription kernel = NodeDescription.UNKNOWN.withDataPathAddress("10.0.0.1");
+    tx.put(setHome(NodeState.DISCONNECTED).withDescription(CrashNotice.add(kernel)));
+
+    assertThat(gate.admits(pending, false, tx)).isFalse();
+    assertThat(explanation()).endsWith("has lost its connection");
   }
 
   @Test

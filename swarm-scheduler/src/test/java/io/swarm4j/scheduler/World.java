@@ -53,6 +53,9 @@ final class World implements Control {
   Instant now = Instant.parse("2026-01-01T00:00:00Z");
   View view = View.EMPTY;
 
+  /** Whether another reconciler may set timers, which never fire. */
+  boolean ignoresTimers;
+
   /** The number of writes that the scheduler made in response to the last change. */
   int written;
 
@@ -308,7 +311,10 @@ final class World implements Control {
 
   @Override
   public Timer after(Duration delay, Consumer<Transaction> work) {
-    throw new UnsupportedOperationException("the scheduler sets no timers");
+    if (!ignoresTimers) {
+      throw new UnsupportedOperationException("the scheduler sets no timers");
+    }
+    return Timer.NONE;
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
@@ -90,6 +91,13 @@ public final class DataPolicies {
   public static boolean isExpectedBack(Node node) {
     return node.spec().availability() == Node.Availability.ACTIVE
         && (RestartNotice.isAway(node) || node.status().state() == Node.NodeState.UNKNOWN);
+  }
+
+  /** Checks whether a node is expected back, or has crashed and keeps the tasks of a spec. */
+  public static boolean isExpectedBack(Node node, ServiceSpec spec) {
+    return isExpectedBack(node)
+        || (node.spec().availability() == Node.Availability.ACTIVE
+            && CrashNotice.keeps(node, spec));
   }
 
   /** Returns a node with the labels that a tenant's view hides, to match constraints against it. */

@@ -18,6 +18,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.orchestrator.internal.LostTasks;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -200,9 +201,11 @@ public record WorkersApi(Host host) implements WorkerOperations {
     boolean sharesSlot = job.spec().effectiveJob().concurrentRuns() <= 1;
     return state.tasksOf(job.id()).stream()
         .filter(task -> task.iteration() == run.iteration() && task.holdsNode())
-        .map(task -> state.node(Objects.requireNonNull(task.nodeId())))
         .anyMatch(
-            node -> !sharesSlot || (node != null && node.status().state() != Node.NodeState.DOWN));
+            task -> {
+              Node node = state.node(Objects.requireNonNull(task.nodeId()));
+              return !sharesSlot || (node != null && !LostTasks.includes(state, task, node));
+            });
   }
 
   private static String keyOf(Service job, JobRun run) {

@@ -13,6 +13,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.orchestrator.internal.LostTasks;
 import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
@@ -153,7 +154,7 @@ final class RequestAttempts {
   private static boolean isOnLostNode(State state, Task task) {
     NodeId id = task.nodeId();
     Node node = id == null ? null : state.node(id);
-    return id != null && (node == null || node.status().state() == Node.NodeState.DOWN);
+    return id != null && (node == null || LostTasks.includes(state, task, node));
   }
 
   /**
