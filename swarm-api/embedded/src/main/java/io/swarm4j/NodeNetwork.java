@@ -123,6 +123,15 @@ public interface NodeNetwork {
     return List.of();
   }
 
+  /**
+   * Prepares the data plane for the end of this process, after which the node's tasks keep running.
+   * A node calls this method when it detaches or restarts in place. The method may block for a few
+   * seconds, and does nothing by default.
+   *
+   * @since 0.12.0
+   */
+  default void prepareRestart() {}
+
   /** {@return the revision of the swarm's state that the data plane has applied} */
   long appliedRevision();
 

@@ -285,6 +285,11 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   }
 
   @Override
+  public void prepareRestart() {
+    begun().handOverNames();
+  }
+
+  @Override
   public long appliedRevision() {
     return begun().appliedRevision();
   }

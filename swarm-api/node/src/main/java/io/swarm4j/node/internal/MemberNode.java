@@ -905,8 +905,16 @@ public final class MemberNode implements AutoCloseable {
     if (!closed) {
       restart.storeDeadline(wait);
       restart.expectEndWithin(wait);
+      prepareNetwork();
     }
     giveUpLeadership();
+  }
+
+  private void prepareNetwork() {
+    NodeNetwork network = settings.runtime().network();
+    if (network != null) {
+      network.prepareRestart();
+    }
   }
 
   private void beginRestart(Duration wait) {
@@ -939,6 +947,7 @@ public final class MemberNode implements AutoCloseable {
   public void detach(Duration wait, Duration limit, @Nullable Host caller) {
     Closeables.runAll(
         () -> announceDetachment(wait, limit),
+        this::prepareNetwork,
         this::markClosed,
         () -> Closeables.quietly(agent::detach),
         this::giveUpLeadership,
@@ -1022,7 +1031,10 @@ public final class MemberNode implements AutoCloseable {
       LOG.warn(
           "this node is closed before it has returned from its announced restart, so its containers keep"
               + " running; to stop them, start the node, wait until it is ready, and close it again");
-      Closeables.runAll(() -> Closeables.quietly(agent::detach), () -> release(caller, true));
+      Closeables.runAll(
+          this::prepareNetwork,
+          () -> Closeables.quietly(agent::detach),
+          () -> release(caller, true));
       return;
     }
     boolean leavesSwarm = endsTasks;

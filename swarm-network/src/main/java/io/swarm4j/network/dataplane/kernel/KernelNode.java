@@ -10,6 +10,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dataplane.AppliedRevision;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelPlanner.ConnectedContainer;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,6 +78,15 @@ public final class KernelNode {
 
   private final ConnectedTasks connected;
   private final List<Ready> waiting = new ArrayList<>();
+
+  /** Opens the name server before the first configuration; null if that is not needed any more. */
+  private @Nullable Function<Map<NetworkId, Overlay>, CompletionStage<?>> firstListen;
+
+  private boolean awaitsNameServer;
+
+  /** The containers whose DNS queries the applied configuration sends to no other node. */
+  private List<LocalTask> askingThisNode = List.of();
+
   private volatile View view;
   private volatile List<Overlay> overlays = List.of();
   private volatile Set<MissingInterface> missing = Set.of();
@@ -185,7 +196,7 @@ public final class KernelNode {
   }
 
   private void apply() {
-    if (applying != null || view.revision() == 0) {
+    if (applying != null || awaitsNameServer || view.revision() == 0) {
       // Do nothing while another configuration is being applied, or before the node has received
       // the swarm's state. In the second case, a restarted node keeps its earlier kernel
       // configuration.
@@ -195,8 +206,12 @@ public final class KernelNode {
       reached(view.revision());
       return;
     }
-    dirty = false;
     KernelConfig config = intended.config(view, namespaces);
+    if (firstListen != null) {
+      listenFirst(firstListen, config);
+      return;
+    }
+    dirty = false;
     missing = intended.missing();
     outlooks = intended.outlooks();
     if (config.revision() < applied.revision()) {
@@ -215,6 +230,21 @@ public final class KernelNode {
         .whenComplete((revision, failure) -> loop.execute(() -> finish(config, asOf, failure)));
   }
 
+  private void listenFirst(
+      Function<Map<NetworkId, Overlay>, CompletionStage<?>> listen, KernelConfig config) {
+    firstListen = null;
+    awaitsNameServer = true;
+    listen
+        .apply(byNetwork(view, config.overlays()))
+        .whenComplete(
+            (done, failure) ->
+                loop.execute(
+                    () -> {
+                      awaitsNameServer = false;
+                      apply();
+                    }));
+  }
+
   private void finish(KernelConfig config, long asOf, @Nullable Throwable failure) {
     applying = null;
     obstacle = failure == null ? "" : Failures.message(failure);
@@ -223,8 +253,10 @@ public final class KernelNode {
       noteEncryption(config);
       overlays = (noEncryption.isEmpty() ? config : config.withoutEncrypted()).overlays();
       if (!bridges().equals(before)) {
-        onOverlays.accept(byNetwork(view));
+        onOverlays.accept(byNetwork(view, overlays));
       }
+      askingThisNode =
+          config.tasks().stream().filter(task -> !(task.detour() instanceof ToOtherNode)).toList();
       local.reached(asOf);
       reached(config.revision());
       retryLater();
@@ -358,9 +390,9 @@ public final class KernelNode {
             .anyMatch(overlay -> overlay.vni() == network.vni() && overlay.isAt(own.address()));
   }
 
-  private @Nullable Overlay overlay(NetworkId id) {
+  private @Nullable Overlay overlay(NetworkId id, List<Overlay> among) {
     Network network = view.network(id);
-    for (Overlay overlay : overlays) {
+    for (Overlay overlay : among) {
       if (network != null && overlay.vni() == network.vni()) {
         return overlay;
       }
@@ -389,17 +421,17 @@ public final class KernelNode {
   }
 
   private Map<NetworkId, Overlay> overlaysFor(Task task) {
-    return byNetwork(task.scope().isEmpty() ? view : view.in(task.scope()));
+    return byNetwork(task.scope().isEmpty() ? view : view.in(task.scope()), overlays);
   }
 
   private List<String> bridges() {
     return overlays.stream().map(overlay -> overlay.bridge() + overlay.address()).toList();
   }
 
-  private Map<NetworkId, Overlay> byNetwork(View state) {
+  private Map<NetworkId, Overlay> byNetwork(View state, List<Overlay> among) {
     Map<NetworkId, Overlay> byNetwork = new TreeMap<>();
     for (Network network : state.networks()) {
-      Overlay overlay = overlay(network.id());
+      Overlay overlay = overlay(network.id(), among);
       if (overlay != null) {
         byNetwork.put(network.id(), overlay);
       }
@@ -442,7 +474,7 @@ public final class KernelNode {
     Overlay overlay =
         known == null || known.attachments().isEmpty()
             ? null
-            : overlay(known.attachments().get(0).network());
+            : overlay(known.attachments().get(0).network(), overlays);
     if (overlay == null || !plane.isSeparateFromHost(namespace)) {
       return false;
     }
@@ -595,6 +627,66 @@ public final class KernelNode {
               loop.execute(this::applyLocalChange);
               return null;
             });
+  }
+
+  /**
+   * Delays the first configuration until the node's name server has tried to listen. That
+   * configuration takes back the queries that an earlier process has {@linkplain #handOverNames
+   * handed over}. Call this method before {@link #reset}.
+   *
+   * @param listen opens the name server on those of the given networks that the host still has
+   * @since 0.12.0
+   */
+  public void beginAfter(Function<Map<NetworkId, Overlay>, CompletionStage<?>> listen) {
+    loop.execute(() -> firstListen = listen);
+  }
+
+  /**
+   * Redirects the DNS queries of this node's containers to other nodes, because this process is
+   * about to end. The next process of the node takes the queries back.
+   *
+   * @return a stage that completes with the names of the tasks for which no other node can answer
+   * @since 0.12.0
+   */
+  public CompletionStage<List<String>> handOverNames() {
+    return CompletableFuture.supplyAsync(
+            () -> {
+              intended.handOverNames();
+              return applyLocalChange();
+            },
+            loop)
+        .thenCompose(done -> done)
+        .thenApplyAsync(done -> tasksAskingThisNode(), loop);
+  }
+
+  private List<String> tasksAskingThisNode() {
+    List<String> names = new ArrayList<>();
+    namespaces.forEach(
+        (id, namespace) -> {
+          Task task = view.task(id);
+          if (task != null
+              && task.isDesiredAlive()
+              && !task.state().isTerminal()
+              && !task.attachments().isEmpty()
+              && askingThisNode.stream().anyMatch(each -> each.namespace().equals(namespace))) {
+            names.add(view.nameOf(task));
+          }
+        });
+    return names;
+  }
+
+  /**
+   * Sets the tasks of other nodes that get no new connections from this node, because they do not
+   * answer. A service that has no other ready task keeps them.
+   *
+   * @since 0.12.0
+   */
+  public void avoid(Set<TaskId> silent) {
+    loop.execute(
+        () -> {
+          intended.avoid(silent);
+          applyLocalChange();
+        });
   }
 
   /** Returns the MTU of unencrypted overlay networks on this node, in bytes. */

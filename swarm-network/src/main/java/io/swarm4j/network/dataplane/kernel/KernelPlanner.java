@@ -5,6 +5,7 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.OverlayKey;
 import io.swarm4j.model.Task;
@@ -39,7 +40,9 @@ final class KernelPlanner {
   private final IsolationPlanner isolation;
   private final Map<TaskId, ConnectedContainer> connectedContainers = new HashMap<>();
   private final Map<TaskId, Set<Integer>> proxied = new HashMap<>();
+  private final NodeId node;
   private Map<TaskId, Outlook> outlooks = Map.of();
+  private @Nullable NameHandover handover;
 
   /**
    * The DNS setup of a container that was created first and connected to a swarm network later. The
@@ -53,6 +56,7 @@ final class KernelPlanner {
 
   /** Creates a planner, which must be initialized with {@link #reset} before it is used. */
   KernelPlanner(NodeId node, State state) {
+    this.node = node;
     this.shares = new ServiceContributions(node, state);
     this.overlays = new Overlays(node);
     this.isolation = new IsolationPlanner(node);
@@ -76,7 +80,20 @@ final class KernelPlanner {
     return shares.apply(changes, state)
         | overlays.apply(changes, state)
         | isolation.apply(changes)
-        | changes.stream().anyMatch(KernelPlanner::changesOverlayKeys);
+        | changes.stream().anyMatch(KernelPlanner::changesOverlayKeys)
+        | (handover != null && changes.stream().anyMatch(each -> each.latest() instanceof Node));
+  }
+
+  /** Sets the tasks of other nodes that do not answer this node's probes. */
+  void avoid(Set<TaskId> silent) {
+    shares.setSilent(silent);
+  }
+
+  /** Redirects the containers' DNS queries to other nodes in all later configurations. */
+  void handOverNames() {
+    if (handover == null) {
+      handover = new NameHandover(node);
+    }
   }
 
   private static boolean changesOverlayKeys(Change change) {
@@ -194,7 +211,7 @@ final class KernelPlanner {
           LocalTask container = container(state, namespace, tasks);
           local.add(container);
           NameDetour detour = container.detour();
-          if (detour != null || tasks.size() > 1) {
+          if ((detour != null && !(detour instanceof ToOtherNode)) || tasks.size() > 1) {
             Outlook outlook =
                 new Outlook(networks(tasks), detour == null ? null : detour.wayBack());
             tasks.forEach(task -> seen.put(task.id(), outlook));
@@ -230,6 +247,15 @@ final class KernelPlanner {
       if (detour == null) {
         detour = detour(state, task, tasks);
       }
+    }
+    // Another node would not know the further tasks or the own resolver of a standalone container.
+    if (handover != null && detour == null && tasks.size() == 1) {
+      List<Network> overlaid =
+          reached(state, tasks.get(0)).stream()
+              .flatMap(network -> Stream.ofNullable(state.network(network)))
+              .filter(network -> !network.onLan())
+              .toList();
+      detour = handover.detour(state, tasks.get(0), overlaid);
     }
     return new LocalTask(id.toString(), namespace, shares.virtual(reached), gateway, detour);
   }

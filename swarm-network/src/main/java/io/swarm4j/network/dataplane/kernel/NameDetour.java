@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A set of nftables rules that redirects a container's DNS queries to the node's DNS server. The
  * Docker Engine fixes a container's upstream DNS servers when it creates the container. A container
- * that is connected to a swarm network later therefore needs this redirection.
+ * that is connected to a swarm network later therefore needs this redirection. During a restart of
+ * the node, the queries go to another node instead.
  */
-public sealed interface NameDetour permits BeforeEngine, Redirect {
+public sealed interface NameDetour permits BeforeEngine, Redirect, ToOtherNode {
 
   /**
    * Returns the resolver to which the node forwards the container's queries for names outside the

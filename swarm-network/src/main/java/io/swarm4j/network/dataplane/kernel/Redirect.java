@@ -25,6 +25,11 @@ record Redirect(Ip asked, Ip server) implements NameDetour {
 
   @Override
   public List<String> create() {
+    return rules(asked.toString(), server);
+  }
+
+  /** Returns the nft commands that redirect the queries to an address, or to a set of them. */
+  static List<String> rules(String asked, Ip server) {
     String lead = "ip daddr " + asked + QUERY + "dnat to " + server;
     // Masquerading gives the query the container's overlay address, which identifies the client.
     String mask = "ip daddr " + server + QUERY + "ct status dnat masquerade";

@@ -58,7 +58,11 @@ record ServiceContribution(
    *     yet
    */
   static ServiceContribution of(
-      List<ServiceFrontend> frontends, NodeId node, Map<String, List<Ip>> interfaces, State state) {
+      List<ServiceFrontend> frontends,
+      NodeId node,
+      Map<String, List<Ip>> interfaces,
+      State state,
+      Withdrawals withdrawals) {
     List<PublishedPort> published = new ArrayList<>();
     List<PublishedPort> mesh = new ArrayList<>();
     List<MissingInterface> missing = new ArrayList<>();
@@ -66,12 +70,18 @@ record ServiceContribution(
     for (ServiceFrontend place : frontends) {
       if (place.kind() == Kind.PUBLISHED
           || (place.kind() == Kind.HOST && node.equals(place.node()))) {
-        open(place, backend -> entrance(backend, node, state), interfaces, published, missing);
+        open(
+            place,
+            withdrawals.remaining(place.backends()),
+            backend -> entrance(backend, node, state),
+            interfaces,
+            published,
+            missing);
         if (place.kind() == Kind.PUBLISHED && place.bind().isEmpty()) {
           mesh.add(new PublishedPort(null, place.protocol(), place.port(), List.of()));
         }
       } else if (place.kind() == Kind.ADDRESS) {
-        addVirtual(place, virtual, state);
+        addVirtual(place, withdrawals.remaining(place.backends()), virtual, state);
       }
     }
     return new ServiceContribution(published, mesh, missing, virtual);
@@ -96,12 +106,12 @@ record ServiceContribution(
 
   private static void open(
       ServiceFrontend place,
+      List<Backend> serving,
       Function<Backend, Ip> entrance,
       Map<String, List<Ip>> interfaces,
       List<PublishedPort> published,
       List<MissingInterface> missing) {
-    List<Backend> backends =
-        place.backends().stream().filter(backend -> backend.address().isV4()).toList();
+    List<Backend> backends = serving.stream().filter(backend -> backend.address().isV4()).toList();
     List<Target> targets =
         backends.stream()
             .map(backend -> new Target(entrance.apply(backend), backend.port()))
@@ -127,7 +137,10 @@ record ServiceContribution(
   }
 
   private static void addVirtual(
-      ServiceFrontend place, Map<NetworkId, List<VirtualService>> virtual, State state) {
+      ServiceFrontend place,
+      List<Backend> serving,
+      Map<NetworkId, List<VirtualService>> virtual,
+      State state) {
     Ip address = place.address();
     NetworkId network = place.network();
     if (address != null && network != null) {
@@ -140,9 +153,7 @@ record ServiceContribution(
           .computeIfAbsent(routed ? ROUTED : network, id -> new ArrayList<>())
           .add(
               new VirtualService(
-                  address,
-                  place.backends().stream().map(Backend::address).toList(),
-                  weights(place.backends())));
+                  address, serving.stream().map(Backend::address).toList(), weights(serving)));
     }
   }
 }

@@ -4,6 +4,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.VirtualService;
 import io.swarm4j.network.endpoint.EndpointTable;
@@ -30,6 +31,7 @@ final class ServiceContributions {
   private final TreeMap<ServiceId, ServiceContribution> shares = new TreeMap<>();
   private final Map<Set<NetworkId>, List<VirtualService>> virtual = new HashMap<>();
   private Map<String, List<Ip>> interfaces = Map.of();
+  private Withdrawals withdrawals = Withdrawals.NONE;
   private State state;
   private @Nullable List<PublishedPort> published;
   private @Nullable List<PublishedPort> mesh;
@@ -44,6 +46,7 @@ final class ServiceContributions {
   void reset(State state) {
     this.state = state;
     endpoints.reset(state);
+    withdrawals = withdrawals.withCrashedOf(state, node);
     reset();
   }
 
@@ -61,7 +64,8 @@ final class ServiceContributions {
   }
 
   private ServiceContribution share(ServiceId service) {
-    return ServiceContribution.of(endpoints.frontends(service), node, interfaces, state);
+    return ServiceContribution.of(
+        endpoints.frontends(service), node, interfaces, state, withdrawals);
   }
 
   /**
@@ -82,7 +86,18 @@ final class ServiceContributions {
         changed = true;
       }
     }
+    if (changes.stream().anyMatch(Withdrawals::concerns)) {
+      withdrawals = withdrawals.withCrashedOf(state, node);
+      reset();
+      return true;
+    }
     return changed;
+  }
+
+  /** Sets the tasks that do not answer this node's probes. */
+  void setSilent(Set<TaskId> tasks) {
+    withdrawals = withdrawals.withSilent(tasks);
+    reset();
   }
 
   /** Sets the node's interfaces and their addresses, and returns whether they have changed. */

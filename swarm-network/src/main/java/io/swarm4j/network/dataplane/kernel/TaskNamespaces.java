@@ -82,6 +82,9 @@ final class TaskNamespaces {
     if (detour != null) {
       commands.addAll(detour.create());
     }
+    if (movesFlows && detour instanceof ToOtherNode away) {
+      commands.addAll(away.moveFlows());
+    }
     unlessGone(task.namespace(), () -> in(task).nft(commands));
     unlessGone(task.namespace(), () -> FlowTimeouts.inTask(in(task)));
   }

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,14 +45,24 @@ final class KernelNameSockets implements AutoCloseable {
    * others. This method must be called on this object's event loop.
    */
   void listenOn(Map<NetworkId, Overlay> overlays) {
+    wanted = addresses(overlays);
+    listen();
+  }
+
+  /** Listens on those of the given networks that an earlier process has left on the host. */
+  CompletionStage<?> listenOnExisting(Map<NetworkId, Overlay> overlays) {
+    return server.listen(addresses(overlays));
+  }
+
+  private static Map<InetSocketAddress, List<NetworkId>> addresses(
+      Map<NetworkId, Overlay> overlays) {
     Map<InetSocketAddress, List<NetworkId>> addresses = new LinkedHashMap<>();
     overlays.forEach(
         (network, overlay) ->
             addresses.put(
                 new InetSocketAddress(overlay.address().toInetAddress(), ResolvConf.PORT),
                 List.of(network)));
-    wanted = addresses;
-    listen();
+    return addresses;
   }
 
   private void listen() {

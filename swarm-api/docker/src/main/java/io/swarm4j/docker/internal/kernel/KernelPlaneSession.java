@@ -13,6 +13,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Notice;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.CrashNotice;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
@@ -39,9 +40,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +70,7 @@ public final class KernelPlaneSession {
   private static final Duration OBSTACLE_AFTER = Duration.ofSeconds(8);
   private static final Duration WEAR_CHECK = Duration.ofMinutes(1);
 
+  private static final Duration HANDOVER_LIMIT = Duration.ofSeconds(15);
   private static final int VXLAN_OVERHEAD = 50;
 
   private final NetworkNamespace namespace;
@@ -84,6 +89,7 @@ public final class KernelPlaneSession {
   private Set<Ipv6Ports.Port> relayed = Set.of();
   private volatile @Nullable KernelNameSockets names;
   private volatile @Nullable DataPathProbes probes;
+  private volatile @Nullable AwaitedTasks awaited;
   private volatile @Nullable AutoCloseable watch;
   private volatile Supplier<List<PortProblem>> problems = List::of;
   private volatile @Nullable Supplier<View> views;
@@ -181,6 +187,36 @@ public final class KernelPlaneSession {
     plane.close();
   }
 
+  /**
+   * Lets other nodes answer the DNS queries of this node's containers, and warns of the containers
+   * for which that is impossible. This method blocks.
+   */
+  public void handOverNames() {
+    Supplier<View> states = views;
+    View view = states == null ? View.EMPTY : states.get();
+    if (view.revision() == 0 || view.cluster().featureLevel() < CrashNotice.LEVEL) {
+      return;
+    }
+    try {
+      List<String> unserved =
+          node.thenCompose(KernelNode::handOverNames)
+              .toCompletableFuture()
+              .orTimeout(HANDOVER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+              .join();
+      if (!unserved.isEmpty()) {
+        LOG.warn(
+            "the tasks {} resolve no names until this node returns, because no other node can answer"
+                + " for their networks; run a task of each of those networks on another node",
+            unserved);
+      }
+    } catch (CompletionException failure) {
+      LOG.warn(
+          "this node's containers may resolve no names until it returns, because their queries could"
+              + " not be redirected to another node",
+          failure.getCause());
+    }
+  }
+
   /** Ends the session, and leaves the kernel's configuration in place. */
   public void detach() {
     unfollow();
@@ -190,6 +226,7 @@ public final class KernelPlaneSession {
   private void unfollow() {
     Closeables.quietly(watch);
     Closeables.quietly(names);
+    Optional.ofNullable(awaited).ifPresent(AwaitedTasks::close);
     host.close();
     ipv6Ports.close();
     path.close();
@@ -214,10 +251,16 @@ public final class KernelPlaneSession {
             .build();
     names = new KernelNameSockets(server, loop);
     probes = new DataPathProbes(id, states, path, loop);
+    awaited = new AwaitedTasks(id, states, new TcpProber(enter), loop, made::avoid);
+    made.beginAfter(names()::listenOnExisting);
     path.setCallbacks(probes()::receive, made::refresh);
     loop.execute(() -> follow(id, made, start, states, feed));
     loop.schedule(WEAR_CHECK, this::renewIpsecAssociations);
     node.complete(made);
+  }
+
+  private AwaitedTasks awaited() {
+    return Objects.requireNonNull(awaited, "the node's data plane has not been started yet");
   }
 
   private KernelNameSockets names() {
@@ -248,6 +291,7 @@ public final class KernelPlaneSession {
     holders.reset(start);
     made.reset(start);
     relayIpv6(id, made, start);
+    awaited().wake();
     ChangeFeed.Listener kernel = made.listener(() -> {});
     watch =
         feed.follow(
@@ -258,6 +302,13 @@ public final class KernelPlaneSession {
               public void changed(Commit commit, List<Change> changes) {
                 holders.apply(commit.changes());
                 kernel.changed(commit, changes);
+                if (commit.changes().stream()
+                    .anyMatch(
+                        change ->
+                            change.after() instanceof Node other
+                                && AwaitedTasks.isAwaited(other))) {
+                  awaited().wake();
+                }
                 if (commit.changes().stream()
                     .anyMatch(
                         change ->
@@ -314,6 +365,7 @@ public final class KernelPlaneSession {
             kernel -> {
               List<Difference> found = new ArrayList<>(kernel);
               found.addAll(names().differences());
+              found.addAll(awaited().differences());
               for (PortProblem problem : portProblems()) {
                 found.add(
                     new Difference(

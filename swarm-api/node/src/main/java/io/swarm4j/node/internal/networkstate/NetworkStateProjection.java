@@ -27,7 +27,10 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.internal.CrashNotice;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.store.State;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -59,13 +62,13 @@ final class NetworkStateProjection {
   private NetworkStateProjection() {}
 
   /** Returns a copy of the object that has only the fields that data planes need. */
-  static StoreObject of(StoreObject object) {
+  static StoreObject of(StoreObject object, State state) {
     if (object instanceof Task task) {
       return task(task);
     } else if (object instanceof Service service) {
       return service(service);
     } else if (object instanceof Node node) {
-      return node(node);
+      return node(node, state);
     } else if (object instanceof Network network) {
       return network.withMeta(Meta.NEW.in(network.scope()));
     } else if (object instanceof Cluster cluster) {
@@ -81,13 +84,13 @@ final class NetworkStateProjection {
         .withFeatureLevel(cluster.featureLevel());
   }
 
-  private static Node node(Node node) {
+  private static Node node(Node node, State state) {
     NodeStatus status = node.status();
     return new Node(
         node.id(),
         Meta.NEW,
         NodeSpec.of(NodeRole.WORKER),
-        description(node.description()),
+        withNotices(description(node.description()), node, state),
         new NodeStatus(state(node), "", status.address(), Instant.EPOCH),
         NodeRole.WORKER,
         node.manager() != null && node.manager().leader() ? LEADER : null,
@@ -104,8 +107,22 @@ final class NetworkStateProjection {
    */
   private static Node.NodeState state(Node node) {
     boolean awaited =
-        node.status().state() == Node.NodeState.UNKNOWN && node.role() == NodeRole.WORKER;
+        node.status().state() == Node.NodeState.UNKNOWN
+            && node.role() == NodeRole.WORKER
+            && !CrashNotice.isAwaited(node);
     return awaited ? Node.NodeState.READY : node.status().state();
+  }
+
+  /** Tells the kernel's data planes that the leader waits for a node. */
+  private static NodeDescription withNotices(NodeDescription shown, Node node, State state) {
+    if (CrashNotice.isAwaited(node)) {
+      return CrashNotice.add(shown);
+    }
+    return RestartNotice.isAway(node)
+            && !shown.dataPathAddress().isEmpty()
+            && state.cluster().featureLevel() >= CrashNotice.LEVEL
+        ? RestartNotice.add(shown, RestartNotice.MAX_WAIT)
+        : shown;
   }
 
   private static NodeDescription description(NodeDescription told) {

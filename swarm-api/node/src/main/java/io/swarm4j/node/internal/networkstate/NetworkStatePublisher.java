@@ -7,6 +7,8 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.CrashNotice;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.node.internal.networkstate.NetworkStateTable.Update;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
@@ -136,7 +138,9 @@ public final class NetworkStatePublisher {
       }
       if (change.latest() instanceof Node node) {
         touched.add(node.id());
-        urgent |= change.before() instanceof Node before && hasMoved(before, node);
+        urgent |=
+            change.before() instanceof Node before
+                && (hasMoved(before, node) || isAwaited(before) != isAwaited(node));
       } else {
         urgent = true;
       }
@@ -153,6 +157,11 @@ public final class NetworkStatePublisher {
         && !(before.status().address().equals(after.status().address())
             && before.description().dataPathAddress().equals(after.description().dataPathAddress())
             && Objects.equals(before.description().relay(), after.description().relay()));
+  }
+
+  /** Checks whether the other nodes must probe or avoid a node's tasks. */
+  private static boolean isAwaited(Node node) {
+    return RestartNotice.isAway(node) || CrashNotice.isAwaited(node);
   }
 
   private void publishIfDue() {

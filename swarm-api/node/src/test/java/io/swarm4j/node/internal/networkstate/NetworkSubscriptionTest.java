@@ -10,6 +10,8 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.OverlayKey;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PortSpec;
@@ -19,6 +21,8 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.CrashNotice;
+import io.swarm4j.model.internal.RestartNotice;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.NetworkDelta;
 import io.swarm4j.store.View;
@@ -351,5 +355,28 @@ class NetworkSubscriptionTest extends PublishedStore {
 
   private static <T> T any(List<T> choice, Chance chance) {
     return choice.get(chance.nextInt(choice.size()));
+  }
+
+  @Test
+  void workersLearnWhichNodesAreAwaitedFromTheNewFeatureLevelOn() {
+    List<Node> nodes = nodes(3);
+    Worker worker = connect(nodes).get(0);
+    NodeDescription kernel = nodes.get(1).description().withDataPathAddress("10.0.0.2");
+    NodeDescription away = RestartNotice.add(kernel, Duration.ofMinutes(2));
+    NodeId restarting = nodes.get(1).id();
+    NodeId crashed = nodes.get(2).id();
+
+    write(tx -> tx.put(tx.cluster().withFeatureLevel(CrashNotice.LEVEL - 1)));
+    write(tx -> tx.put(tx.node(restarting).withDescription(away)));
+    assertThat(RestartNotice.isAway(worker.state.view().node(restarting))).isFalse();
+
+    write(tx -> tx.put(tx.cluster().withFeatureLevel(CrashNotice.LEVEL)));
+    mark(nodes.get(1), NodeState.DISCONNECTED);
+    write(tx -> tx.put(tx.node(crashed).withDescription(CrashNotice.add(kernel))));
+    mark(nodes.get(2), NodeState.UNKNOWN);
+
+    assertThat(RestartNotice.isAway(worker.state.view().node(restarting))).isTrue();
+    assertThat(CrashNotice.isAwaited(worker.state.view().node(crashed))).isTrue();
+    assertUpToDate(worker);
   }
 }
