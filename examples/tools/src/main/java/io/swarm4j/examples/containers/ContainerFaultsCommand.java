@@ -48,10 +48,23 @@ public final class ContainerFaultsCommand implements Callable<Integer> {
           "Runs a compose file instead, and compares each sequence with docker compose up.")
   private boolean compose;
 
+  @Option(
+      names = "--machines",
+      description =
+          "Runs the tutorial on three machines instead, through a redeployment, a kill, a reboot, a"
+              + " power cut and a restart of the engine.")
+  private boolean machines;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (seeds < 1) {
       System.err.println("container-faults: --seeds must be 1 or more, but is " + seeds);
+      return 2;
+    }
+    if (machines && (compose || release != null || !events.equals(List.of(Event.values())))) {
+      System.err.println(
+          "container-faults: --machines has its own program and events; omit --compose, --release and"
+              + " --events");
       return 2;
     }
     ContainerRun run = new ContainerRun(ExamplesHome.file(""), events, release);
@@ -61,7 +74,9 @@ public final class ContainerFaultsCommand implements Callable<Integer> {
       Path home = Files.createTempDirectory("swarm4j-machine");
       try {
         Consumer<String> report = line -> System.out.println("  " + line);
-        if (compose) {
+        if (machines) {
+          run.checkThreeMachines(each, home, report);
+        } else if (compose) {
           run.checkBesideCompose(each, home, report);
         } else {
           run.check(each, home, report);

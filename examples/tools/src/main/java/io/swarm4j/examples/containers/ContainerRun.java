@@ -66,10 +66,32 @@ record ContainerRun(Path examples, List<Event> events, @Nullable String release)
     }
   }
 
+  /**
+   * Runs the sequence of a seed with the program of the tutorial on several machines.
+   *
+   * @throws Violation at the first broken promise
+   */
+  void checkThreeMachines(long seed, Path home, Consumer<String> report)
+      throws IOException, InterruptedException {
+    Random random = new Random(new SplittableRandom(seed).nextLong());
+    List<FleetEvent> order = new ArrayList<>(List.of(FleetEvent.values()));
+    Collections.shuffle(order, random);
+    try (Lan lan = new Lan(examples);
+        FleetMember first = new FleetMember(examples, home, lan, 1);
+        FleetMember second = new FleetMember(examples, home, lan, 2);
+        FleetMember third = new FleetMember(examples, home, lan, 3)) {
+      List<FleetMember> members = List.of(first, second, third);
+      for (FleetMember member : members) {
+        member.install();
+      }
+      new FleetSequence(members, lan, random).run(order, report);
+    }
+  }
+
   private Machine install(Path home) throws IOException, InterruptedException {
     Files.setPosixFilePermissions(home, PosixFilePermissions.fromString("rwxr-xr-x"));
     Machine machine = new Machine(examples, home);
-    machine.install();
+    machine.install("containers");
     return machine;
   }
 

@@ -10,14 +10,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One run of a program on a machine, as the user nobody. Its output is kept in a file. */
+/** One run of a program on a machine. Its output is kept in a file. */
 final class Launch {
   private static final Duration END_LIMIT = Duration.ofSeconds(90);
 
   private final Process process;
   private final Path log;
 
+  /** Starts a program as root. */
+  Launch(Machine machine, List<String> command, Path log) throws IOException {
+    this.log = log;
+    this.process = machine.enter(command).redirectOutput(log.toFile()).start();
+  }
+
+  /** Starts a program as the user nobody. */
   Launch(Machine machine, Setup setup, List<String> command, Path log)
+      throws IOException, InterruptedException {
+    this(machine, asNobody(machine, setup, command), log);
+  }
+
+  private static List<String> asNobody(Machine machine, Setup setup, List<String> command)
       throws IOException, InterruptedException {
     machine.run("install -d -o nobody /srv/user " + setup.directory());
     List<String> words = new ArrayList<>();
@@ -29,8 +41,7 @@ final class Launch {
     words.addAll(List.of("setpriv", "--reuid", "nobody", "--regid", "nogroup", "--clear-groups"));
     words.addAll(List.of("env", "--chdir", setup.directory(), "HOME=/srv/user"));
     words.addAll(command);
-    this.log = log;
-    this.process = machine.enter(words).redirectOutput(log.toFile()).start();
+    return words;
   }
 
   boolean runs() {

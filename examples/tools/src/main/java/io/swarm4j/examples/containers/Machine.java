@@ -19,11 +19,14 @@ final class Machine implements AutoCloseable {
   /** The path at which the machine sees its {@link #home}. */
   static final String HOST = "/run/host";
 
+  static final String SCRIPT = "tools/machines/machine";
+
   private static final String PATH = "/run/bin:/run/engine:/run/clients:" + System.getenv("PATH");
   private static final int COMMAND_SECONDS = 120;
 
   private final Path script;
   private final Path home;
+  private final Plug plug;
   private @Nullable Process power;
   private volatile long init;
 
@@ -34,8 +37,19 @@ final class Machine implements AutoCloseable {
     }
   }
 
+  /** Connects a machine to its network at each boot. */
+  interface Plug {
+    void connect(long init) throws IOException, InterruptedException;
+  }
+
+  /** Creates a machine that has only the loopback device. */
   Machine(Path examples, Path home) {
-    this.script = examples.resolve("tools/machines/machine");
+    this(examples, home, init -> {});
+  }
+
+  Machine(Path examples, Path home, Plug plug) {
+    this.plug = plug;
+    this.script = examples.resolve(SCRIPT);
     this.home = home;
   }
 
@@ -43,10 +57,10 @@ final class Machine implements AutoCloseable {
     return home;
   }
 
-  /** Boots the machine for the first time, and loads the tutorial's images. */
-  void install() throws IOException, InterruptedException {
+  /** Boots the machine for the first time, and loads the images of a sample project. */
+  void install(String sample) throws IOException, InterruptedException {
     Process images =
-        new ProcessBuilder(script.toString(), "images")
+        new ProcessBuilder(script.toString(), "images", sample)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     Path archive = Path.of(required(finish(images), "the images could not be made"));
@@ -68,6 +82,7 @@ final class Machine implements AutoCloseable {
           "the machine did not boot: " + Files.readString(home.resolve("boot.log")));
     }
     init = booted.children().flatMap(ProcessHandle::children).findFirst().orElseThrow().pid();
+    plug.connect(init);
     startEngine();
   }
 

@@ -1,0 +1,138 @@
+package io.swarm4j.examples.containers;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One machine with the program of {@code docs/containers-on-several-machines.md}. The program gets
+ * a singleton and two further commands, and its front service resolves the name {@code hello} again
+ * every second, from one lasting socket.
+ */
+final class FleetMember implements AutoCloseable {
+  static final int COUNT = 3;
+
+  private static final String WORKER =
+      """
+      .declare(io.swarm4j.Workers.builder().singleton("clerk", lease -> {
+        while (lease.isHeld()) {
+          java.nio.file.Files.writeString(Path.of("/run/host/clerk"), "working");
+          Thread.sleep(200);
+        }
+      }).build())
+      """;
+  private static final String COMMANDS =
+      """
+      route(http, "/leader", query -> node.swarm().nodes().list().stream()
+          .filter(each -> each.manager() != null && each.manager().leader()).findAny().get().hostname());
+      route(http, "/balanced", query -> node.swarm().rebalance().await(LIMIT));
+      """;
+  private static final String RESOLVER =
+      """
+      .withArgs("sh", "-c", "sed -n 's/^nameserver \\\\(.*\\\\)/resolver \\\\1 valid=1s ipv6=off;/p' /etc/resolv.conf"
+          + " > /etc/nginx/conf.d/resolver.conf; exec nginx")
+      """;
+
+  final int number;
+  final Machine machine;
+  private final Path examples;
+  private List<String> command = List.of();
+  private @Nullable Launch launch;
+  private int launches;
+
+  FleetMember(Path examples, Path home, Lan lan, int number) throws IOException {
+    this.examples = examples;
+    this.number = number;
+    this.machine =
+        new Machine(
+            examples,
+            Files.createDirectory(home.resolve("h" + number)),
+            init -> lan.connect(number, init));
+  }
+
+  /** Boots the machine for the first time, and compiles the program. */
+  void install() throws IOException, InterruptedException {
+    machine.install("machines");
+    String source = Files.readString(examples.resolve("projects/machines/src/Machine.java"));
+    source = replace(source, ".runtime(", WORKER + ".runtime(");
+    source = replace(source, "http.start();", COMMANDS + "http.start();");
+    source = replace(source, ".withReplicas(3)", RESOLVER + ".withReplicas(3)");
+    source =
+        replace(source, "proxy_pass http://hello;", "set $name hello; proxy_pass http://$name;");
+    List<String> words = new ArrayList<>(List.of("env", "--chdir", "/srv"));
+    words.addAll(
+        List.of("SWARM_SECRET=a secret that only the checker uses", "DB_PASSWORD=checker"));
+    words.addAll(
+        new Programs(examples, machine)
+            .command(
+                "Machine",
+                source,
+                null,
+                "-Ddb.image=localhost/shop/postgres",
+                "-Dnginx.image=localhost/shop/nginx"));
+    words.add(address() + ":2377");
+    words.add(
+        IntStream.rangeClosed(1, COUNT)
+            .mapToObj(each -> Lan.address(each) + ":2377")
+            .collect(Collectors.joining(",")));
+    command = words;
+  }
+
+  private static String replace(String source, String text, String replacement) throws IOException {
+    if (!source.contains(text)) {
+      throw new IOException("the tutorial's program no longer contains " + text);
+    }
+    return source.replace(text, replacement);
+  }
+
+  String address() {
+    return Lan.address(number);
+  }
+
+  void start() throws IOException {
+    launch = new Launch(machine, command, machine.home().resolve("start-" + ++launches + ".log"));
+  }
+
+  /** Ends the program with a signal such as {@code TERM}. */
+  void end(String signal) throws IOException, InterruptedException {
+    Launch running = Objects.requireNonNull(launch);
+    running.signal(signal);
+    running.awaitEnd();
+  }
+
+  /** Sends the program a command, and returns its answer or the error of the call. */
+  String ask(String path) throws IOException, InterruptedException {
+    return machine.attempt("curl -sS 'http://127.0.0.1:9000/" + path + "'").output();
+  }
+
+  /** Returns the names of the running containers, each of which contains the id of its task. */
+  List<String> containers() throws IOException, InterruptedException {
+    return machine.run("docker ps --format '{{.Names}}'").lines().toList();
+  }
+
+  boolean hasDatabaseVolume() throws IOException, InterruptedException {
+    return machine.run("docker volume ls -q").lines().anyMatch("shop-db"::equals);
+  }
+
+  /** Checks whether the singleton has worked on this machine after the given time. */
+  boolean hasWorkedAfter(long millis) throws IOException {
+    Path trace = machine.home().resolve("clerk");
+    return Files.exists(trace) && Files.getLastModifiedTime(trace).toMillis() > millis;
+  }
+
+  @Override
+  public String toString() {
+    return "h" + number;
+  }
+
+  @Override
+  public void close() throws IOException {
+    machine.close();
+  }
+}
