@@ -9,8 +9,8 @@ import io.swarm4j.model.ConfigReference;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.HealthCheck;
-import io.swarm4j.model.HealthCheckBuilder;
 import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
@@ -32,7 +32,7 @@ public class Machine {
             .listen(args[0])
             .members(List.of(args[1].split(",")))
             .secret(System.getenv("SWARM_SECRET"))
-            .failover(Duration.ofSeconds(30))
+            .failover(Duration.ofSeconds(60))
             .runtime(KernelDocker.on(EngineAddress.LOCAL))
             .start();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> node.detach(RESTART)));
@@ -55,6 +55,9 @@ public class Machine {
 
   private static String deploy(Swarm swarm, int version) {
     swarm.networks().apply(NetworkSpec.overlay("back"));
+    swarm.secrets().apply(SecretSpec.of("password", System.getenv("DB_PASSWORD")));
+    swarm.services().apply(database());
+    swarm.services().awaitConverged("db", LIMIT);
     String greeting = "return 200 'version " + version + " on $hostname\\n';";
     swarm.services().apply(nginx(swarm, "hello", version, greeting));
     swarm.services().awaitConverged("hello", LIMIT);
@@ -63,22 +66,27 @@ public class Machine {
     return "deployed";
   }
 
+  private static ServiceSpec database() {
+    return ServiceSpec.of("db", System.getProperty("db.image", "postgres:17"))
+        .withNetwork("back")
+        .withSecret("password")
+        .withEnv("POSTGRES_PASSWORD_FILE", "/run/secrets/password")
+        .withVolume("shop-db", "/var/lib/postgresql/data")
+        .withLocalDataRequired()
+        .withHealthCheck(HealthCheck.shell("pg_isready -h 127.0.0.1 -U postgres"));
+  }
+
   private static ServiceSpec nginx(Swarm swarm, String name, int version, String rule) {
     String config = name + "-" + version;
     swarm
         .configs()
         .apply(ConfigSpec.of(config, "server { listen 80; location / { " + rule + " } }"));
     FileTarget file = FileTarget.of("/etc/nginx/conf.d/default.conf");
-    HealthCheck check =
-        HealthCheckBuilder.builder()
-            .probe(new HealthCheck.Probe.Tcp(80))
-            .interval(Duration.ofSeconds(2))
-            .build();
     return ServiceSpec.of(name, System.getProperty("nginx.image", "nginx:1.27"))
         .withReplicas(3)
         .withNetwork("back")
         .withConfig(new ConfigReference(config, file, ChangePolicy.NONE))
-        .withHealthCheck(check)
+        .withHealthCheck(HealthCheck.tcp(80))
         .withUpdate(UpdatePolicy.DEFAULT.withOrder(UpdateOrder.START_FIRST));
   }
 
