@@ -12,20 +12,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One machine with the program of {@code docs/containers-on-several-machines.md}. The program gets
- * a singleton and two further commands, and its front service resolves the name {@code hello} again
- * every second, from one lasting socket.
+ * a worker service, which writes to the database, and two further commands, and its front service
+ * resolves the name {@code hello} again every second, from one lasting socket.
  */
 final class FleetMember implements AutoCloseable {
   static final int COUNT = 3;
 
   private static final String WORKER =
       """
-      .declare(io.swarm4j.Workers.builder().singleton("clerk", lease -> {
-        while (lease.isHeld()) {
-          java.nio.file.Files.writeString(Path.of("/run/host/clerk"), "working");
-          Thread.sleep(200);
-        }
-      }).build())
+      swarm.services().apply(ServiceSpec.of("worker", "localhost/shop/postgres")
+          .withNetwork("back").withEnv("PGPASSWORD", System.getenv("DB_PASSWORD")).withEnv("PGCONNECT_TIMEOUT", "3")
+          .withContainer(it -> it.withCommand(List.of("sh", "-c", "trap exit INT; while sleep 1; do psql -h db -U postgres -qc "
+              + "'create table if not exists work (at timestamptz); insert into work values (now())'; done"))));
+      swarm.services().awaitConverged("worker", LIMIT);
       """;
   private static final String COMMANDS =
       """
@@ -60,7 +59,7 @@ final class FleetMember implements AutoCloseable {
   void install() throws IOException, InterruptedException {
     machine.install("machines");
     String source = Files.readString(examples.resolve("projects/machines/src/Machine.java"));
-    source = replace(source, ".runtime(", WORKER + ".runtime(");
+    source = replace(source, "return \"deployed", WORKER + "return \"deployed");
     source = replace(source, "http.start();", COMMANDS + "http.start();");
     source = replace(source, ".withReplicas(3)", RESOLVER + ".withReplicas(3)");
     source =
@@ -120,10 +119,27 @@ final class FleetMember implements AutoCloseable {
     return machine.run("docker volume ls -q").lines().anyMatch("shop-db"::equals);
   }
 
-  /** Checks whether the singleton has worked on this machine after the given time. */
-  boolean hasWorkedAfter(long millis) throws IOException {
-    Path trace = machine.home().resolve("clerk");
-    return Files.exists(trace) && Files.getLastModifiedTime(trace).toMillis() > millis;
+  /** Checks whether this machine's database has a row that the worker has written after a time. */
+  boolean hasWorkAfter(long millis) throws IOException, InterruptedException {
+    String query = "select max(at) > to_timestamp(" + millis + " / 1000.0) from work";
+    return machine
+        .attempt(
+            "docker exec $(docker ps -q -f volume=shop-db) psql -U postgres -Atc '" + query + "'")
+        .output()
+        .equals("t");
+  }
+
+  /**
+   * Checks whether the program is ready.
+   *
+   * @throws Violation if the program has ended
+   */
+  boolean isReady() throws IOException, InterruptedException {
+    Launch running = Objects.requireNonNull(launch);
+    if (!running.runs()) {
+      throw new Violation("the program of " + this + " has ended:\n" + running.lastWords());
+    }
+    return ask("ready").equals("true");
   }
 
   @Override

@@ -15,19 +15,30 @@ import java.util.function.Consumer;
  * machine. A seed chooses whether an event hits the leader, and how long the machine stays away.
  *
  * <p>Each event has a period in which requests to the other machines may fail. A redeployment may
- * fail no request at all, and neither a redeployment nor a killed program may replace a container.
- * The database must keep its machine and all confirmed rows, and the singleton must work again.
+ * fail no request at all, and neither a redeployment nor a killed program that returns in time may
+ * replace a container. The database must keep its machine and all confirmed rows, and the worker
+ * must work again.
  */
 final class FleetSequence {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final long POLL_MILLIS = 500;
-  private static final int CONTAINERS = 7;
+  private static final int CONTAINERS = 8;
 
   /** The time in which the other machines must stop choosing a task that cannot serve. */
   private static final long WITHDRAWAL_MILLIS = 3000;
 
   /** The failover time of the tutorial. */
   private static final long FAILOVER_MILLIS = 60_000;
+
+  /** The shortest time for which a killed program keeps its containers. */
+  private static final long RETURN_MILLIS = FAILOVER_MILLIS * 45 / 100;
+
+  /**
+   * What the tutorial promises for one event.
+   *
+   * @param mayFailUntil the time until which requests may fail
+   */
+  private record Promise(long mayFailUntil, boolean keepsContainers) {}
 
   private interface Condition {
     boolean holds() throws IOException, InterruptedException;
@@ -79,7 +90,7 @@ final class FleetSequence {
     FleetMember victim = candidates.get(random.nextInt(candidates.size()));
     Set<String> replaced = containers();
     long begun = now();
-    long mayFailUntil = cause(event, victim, hitsLeader);
+    Promise promise = cause(event, victim, hitsLeader);
     settle();
     long ended = now();
     Thread.sleep(2L * MeshClient.TIMEOUT_MILLIS);
@@ -96,7 +107,7 @@ final class FleetSequence {
     report.accept(
         String.format(
             Locale.ROOT,
-            "%s of %s (%s%s): %d of %d requests failed within %.1f s, %d containers replaced,"
+            "%s of %s (%s%s): %d of %d requests failed within %.1f s, %d containers replaced%s,"
                 + " settled after %d s",
             event,
             victim,
@@ -106,9 +117,10 @@ final class FleetSequence {
             calls.size(),
             failed.isEmpty() ? 0.0 : (times.getMax() - times.getMin()) / 1000.0,
             replaced.size(),
+            promise.keepsContainers() ? "" : " (allowed)",
             (ended - begun) / 1000));
     List<Lan.Call> late = new ArrayList<>(failed);
-    late.removeIf(call -> call.begun() < mayFailUntil);
+    late.removeIf(call -> call.begun() < promise.mayFailUntil());
     lan.calls(ended, ended + MeshClient.TIMEOUT_MILLIS).stream()
         .filter(Lan.Call::failed)
         .forEach(late::add);
@@ -121,13 +133,13 @@ final class FleetSequence {
               + (late.get(0).begun() - begun)
               + " ms after the event");
     }
-    if (!replaced.isEmpty() && (event == FleetEvent.REDEPLOYMENT || event == FleetEvent.KILL)) {
+    if (!replaced.isEmpty() && promise.keepsContainers()) {
       throw new Violation("the containers " + replaced + " were replaced");
     }
   }
 
-  /** Causes an event and its repair, and returns the time until which requests may fail. */
-  private long cause(FleetEvent event, FleetMember victim, boolean leads)
+  /** Causes an event and its repair. */
+  private Promise cause(FleetEvent event, FleetMember victim, boolean leads)
       throws IOException, InterruptedException {
     long begun = now();
     long absence = 2000 + random.nextInt(8000);
@@ -136,7 +148,7 @@ final class FleetSequence {
         victim.end("TERM");
         Thread.sleep(absence);
         victim.start();
-        yield begun;
+        yield new Promise(begun, true);
       }
       case KILL -> {
         victim.end("KILL");
@@ -145,7 +157,8 @@ final class FleetSequence {
         victim.start();
         awaitReady(victim);
         // A killed leader counts as a silent node, whose containers keep their traffic.
-        yield leads ? now() : killed + WITHDRAWAL_MILLIS;
+        yield new Promise(
+            leads ? now() : killed + WITHDRAWAL_MILLIS, now() - begun < RETURN_MILLIS);
       }
       case REBOOT -> {
         victim.end("TERM");
@@ -155,25 +168,25 @@ final class FleetSequence {
         Thread.sleep(absence);
         victim.machine.boot();
         victim.start();
-        yield stopped + WITHDRAWAL_MILLIS;
+        yield new Promise(stopped + WITHDRAWAL_MILLIS, false);
       }
       case POWER_CUT -> {
         victim.machine.cutPower();
         Thread.sleep(random.nextBoolean() ? absence : FAILOVER_MILLIS);
         victim.machine.boot();
         victim.start();
-        yield begun + FAILOVER_MILLIS;
+        yield new Promise(begun + FAILOVER_MILLIS, false);
       }
       case ENGINE_RESTART -> {
         victim.machine.stopEngine();
         Thread.sleep(absence);
         victim.machine.startEngine();
-        yield begun + FAILOVER_MILLIS;
+        yield new Promise(begun + FAILOVER_MILLIS, false);
       }
     };
   }
 
-  /** Waits until all programs are ready, and until the services and the singleton run. */
+  /** Waits until all programs are ready, and until all services work. */
   private void settle() throws IOException, InterruptedException {
     for (FleetMember member : members) {
       awaitReady(member);
@@ -186,20 +199,12 @@ final class FleetSequence {
                 && first.ask("balanced").equals("true")
                 && containers().size() == CONTAINERS);
     long converged = now();
-    await(
-        "the singleton does not work",
-        () -> {
-          for (FleetMember member : members) {
-            if (member.hasWorkedAfter(converged)) {
-              return true;
-            }
-          }
-          return false;
-        });
+    FleetMember home = databaseHome();
+    await("the worker does not reach the database", () -> home.hasWorkAfter(converged));
   }
 
   private static void awaitReady(FleetMember member) throws IOException, InterruptedException {
-    await(member + " is not ready", () -> member.ask("ready").equals("true"));
+    await(member + " is not ready", member::isReady);
   }
 
   private Set<String> containers() throws IOException, InterruptedException {
