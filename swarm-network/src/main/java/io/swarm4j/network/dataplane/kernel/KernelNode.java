@@ -16,6 +16,7 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelPlanner.ConnectedContainer;
 import io.swarm4j.network.dns.Askers.Outlook;
 import io.swarm4j.network.internal.LanNetworks;
+import io.swarm4j.network.internal.RestartSupport;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -53,6 +54,10 @@ public final class KernelNode {
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration ENCRYPTION_RETRY = Duration.ofSeconds(30);
 
+  static {
+    RestartSupport.grant(node -> ((KernelNode) node).new Restarts());
+  }
+
   private final NodeId node;
   private final KernelPlane plane;
   private final Consumer<Map<NetworkId, Overlay>> onOverlays;
@@ -80,7 +85,7 @@ public final class KernelNode {
   private final List<Ready> waiting = new ArrayList<>();
 
   /** Opens the name server before the first configuration; null if that is not needed any more. */
-  private @Nullable Function<Map<NetworkId, Overlay>, CompletionStage<?>> firstListen;
+  private @Nullable Function<Map<NetworkId, Ip>, CompletionStage<?>> firstListen;
 
   private boolean awaitsNameServer;
 
@@ -231,11 +236,14 @@ public final class KernelNode {
   }
 
   private void listenFirst(
-      Function<Map<NetworkId, Overlay>, CompletionStage<?>> listen, KernelConfig config) {
+      Function<Map<NetworkId, Ip>, CompletionStage<?>> listen, KernelConfig config) {
     firstListen = null;
     awaitsNameServer = true;
+    Map<NetworkId, Ip> addresses = new TreeMap<>();
+    byNetwork(view, config.overlays())
+        .forEach((id, overlay) -> addresses.put(id, overlay.address()));
     listen
-        .apply(byNetwork(view, config.overlays()))
+        .apply(addresses)
         .whenComplete(
             (done, failure) ->
                 loop.execute(
@@ -629,34 +637,32 @@ public final class KernelNode {
             });
   }
 
-  /**
-   * Delays the first configuration until the node's name server has tried to listen. That
-   * configuration takes back the queries that an earlier process has {@linkplain #handOverNames
-   * handed over}. Call this method before {@link #reset}.
-   *
-   * @param listen opens the name server on those of the given networks that the host still has
-   * @since 0.12.0
-   */
-  public void beginAfter(Function<Map<NetworkId, Overlay>, CompletionStage<?>> listen) {
-    loop.execute(() -> firstListen = listen);
-  }
+  private final class Restarts extends RestartSupport {
+    @Override
+    public void beginAfter(Function<Map<NetworkId, Ip>, CompletionStage<?>> listen) {
+      loop.execute(() -> firstListen = listen);
+    }
 
-  /**
-   * Redirects the DNS queries of this node's containers to other nodes, because this process is
-   * about to end. The next process of the node takes the queries back.
-   *
-   * @return a stage that completes with the names of the tasks for which no other node can answer
-   * @since 0.12.0
-   */
-  public CompletionStage<List<String>> handOverNames() {
-    return CompletableFuture.supplyAsync(
-            () -> {
-              intended.handOverNames();
-              return applyLocalChange();
-            },
-            loop)
-        .thenCompose(done -> done)
-        .thenApplyAsync(done -> tasksAskingThisNode(), loop);
+    @Override
+    public CompletionStage<List<String>> handOverNames() {
+      return CompletableFuture.supplyAsync(
+              () -> {
+                intended.handOverNames();
+                return applyLocalChange();
+              },
+              loop)
+          .thenCompose(done -> done)
+          .thenApplyAsync(done -> tasksAskingThisNode(), loop);
+    }
+
+    @Override
+    public void avoid(Set<TaskId> silent) {
+      loop.execute(
+          () -> {
+            intended.avoid(silent);
+            applyLocalChange();
+          });
+    }
   }
 
   private List<String> tasksAskingThisNode() {
@@ -673,20 +679,6 @@ public final class KernelNode {
           }
         });
     return names;
-  }
-
-  /**
-   * Sets the tasks of other nodes that get no new connections from this node, because they do not
-   * answer. A service that has no other ready task keeps them.
-   *
-   * @since 0.12.0
-   */
-  public void avoid(Set<TaskId> silent) {
-    loop.execute(
-        () -> {
-          intended.avoid(silent);
-          applyLocalChange();
-        });
   }
 
   /** Returns the MTU of unencrypted overlay networks on this node, in bytes. */

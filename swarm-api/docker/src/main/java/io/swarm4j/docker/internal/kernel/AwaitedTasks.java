@@ -170,7 +170,11 @@ final class AwaitedTasks {
     Node node = task == null || task.nodeId() == null ? null : view.node(task.nodeId());
     return task == null || node == null
         ? "task " + id
-        : "task " + view.nameOf(task) + " on node " + node.hostname();
+        : "task "
+            + (task.scope().isEmpty() ? "" : task.scope() + "/")
+            + view.nameOf(task)
+            + " on node "
+            + node.hostname();
   }
 
   /** Returns a finding for each task that does not answer. May be called from any thread. */

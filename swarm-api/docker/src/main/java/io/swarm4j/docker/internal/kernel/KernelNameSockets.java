@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.kernel;
 
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
@@ -45,24 +46,24 @@ final class KernelNameSockets implements AutoCloseable {
    * others. This method must be called on this object's event loop.
    */
   void listenOn(Map<NetworkId, Overlay> overlays) {
-    wanted = addresses(overlays);
+    Map<NetworkId, Ip> own = new LinkedHashMap<>();
+    overlays.forEach((network, overlay) -> own.put(network, overlay.address()));
+    wanted = sockets(own);
     listen();
   }
 
-  /** Listens on those of the given networks that an earlier process has left on the host. */
-  CompletionStage<?> listenOnExisting(Map<NetworkId, Overlay> overlays) {
-    return server.listen(addresses(overlays));
+  /** Listens on those of the node's addresses that an earlier process has left on the host. */
+  CompletionStage<?> listenOnExisting(Map<NetworkId, Ip> own) {
+    return server.listen(sockets(own));
   }
 
-  private static Map<InetSocketAddress, List<NetworkId>> addresses(
-      Map<NetworkId, Overlay> overlays) {
-    Map<InetSocketAddress, List<NetworkId>> addresses = new LinkedHashMap<>();
-    overlays.forEach(
-        (network, overlay) ->
-            addresses.put(
-                new InetSocketAddress(overlay.address().toInetAddress(), ResolvConf.PORT),
-                List.of(network)));
-    return addresses;
+  private static Map<InetSocketAddress, List<NetworkId>> sockets(Map<NetworkId, Ip> own) {
+    Map<InetSocketAddress, List<NetworkId>> sockets = new LinkedHashMap<>();
+    own.forEach(
+        (network, address) ->
+            sockets.put(
+                new InetSocketAddress(address.toInetAddress(), ResolvConf.PORT), List.of(network)));
+    return sockets;
   }
 
   private void listen() {

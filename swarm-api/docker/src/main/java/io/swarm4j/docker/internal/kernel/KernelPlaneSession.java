@@ -23,6 +23,7 @@ import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import io.swarm4j.network.dns.AddressHolders;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.dns.DnsServer;
+import io.swarm4j.network.internal.RestartSupport;
 import io.swarm4j.network.internal.Underlay;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
@@ -199,7 +200,7 @@ public final class KernelPlaneSession {
     }
     try {
       List<String> unserved =
-          node.thenCompose(KernelNode::handOverNames)
+          node.thenCompose(made -> RestartSupport.of(made).handOverNames())
               .toCompletableFuture()
               .orTimeout(HANDOVER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
               .join();
@@ -251,8 +252,9 @@ public final class KernelPlaneSession {
             .build();
     names = new KernelNameSockets(server, loop);
     probes = new DataPathProbes(id, states, path, loop);
-    awaited = new AwaitedTasks(id, states, new TcpProber(enter), loop, made::avoid);
-    made.beginAfter(names()::listenOnExisting);
+    RestartSupport restarts = RestartSupport.of(made);
+    awaited = new AwaitedTasks(id, states, new TcpProber(enter), loop, restarts::avoid);
+    restarts.beginAfter(names()::listenOnExisting);
     path.setCallbacks(probes()::receive, made::refresh);
     loop.execute(() -> follow(id, made, start, states, feed));
     loop.schedule(WEAR_CHECK, this::renewIpsecAssociations);
