@@ -1,6 +1,5 @@
 package io.swarm4j;
 
-import io.swarm4j.model.UpdatePolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.sim.SimulatedRuntime;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
@@ -106,7 +106,14 @@ class FailedWaitsTest {
     try (Swarm swarm = crashingSwarm();
         LoggedWarnings log = new LoggedWarnings()) {
       for (String image : new String[] {"typo:1", "typo:1", "typo:2"}) {
-        swarm.services().apply(ServiceSpec.of("web", image).withReplicas(3).withUpdate(UpdatePolicy.DEFAULT.withFailureAction(UpdatePolicy.FailureAction.CONTINUE)));
+        swarm
+            .services()
+            .apply(
+                ServiceSpec.of("web", image)
+                    .withReplicas(3)
+                    .withUpdate(
+                        UpdatePolicy.DEFAULT.withFailureAction(
+                            UpdatePolicy.FailureAction.CONTINUE)));
         assertThat(swarm.services().await("web", LIMIT).isConverged()).isFalse();
       }
 

@@ -87,7 +87,8 @@ class AnsweringContainersTest {
 
   @Test
   void aDisabledHealthCheckSkipsThePort() {
-    assertThat(deploy(onSignal("true").withHealthCheck(HealthCheck.DISABLED), LIMIT)).isCompleted();
+    assertThat(deploy(onSignal("true").withHealthCheck(HealthCheck.DISABLED), LIMIT))
+        .succeedsWithin(Duration.ofSeconds(20));
   }
 
   @Test

@@ -181,7 +181,10 @@ public record EngineDiscovery(Properties properties, Map<String, String> environ
           "the address "
               + host
               + " of the container engine is not supported; set DOCKER_HOST to"
-              + " unix:///path/of/socket, tcp://host:port or npipe:////./pipe/name",
+              + " unix:///path/of/socket, tcp://host:port or npipe:////./pipe/name"
+              + (host.startsWith("ssh:")
+                  ? ", after you have forwarded the socket with ssh -L"
+                  : ""),
           unusable);
     }
   }

@@ -73,11 +73,14 @@ public record StoredLogins(Path folder, String helpers, String variable) {
    */
   static Path defaultFolder(String userHome, @Nullable String homeVariable) {
     Path own = Path.of(userHome, ".docker");
-    return homeVariable == null
-            || homeVariable.isEmpty()
-            || Files.exists(own.resolve("config.json"))
-        ? own
-        : Path.of(homeVariable, ".docker");
+    if (homeVariable == null
+        || homeVariable.isEmpty()
+        || Files.exists(own.resolve("config.json"))) {
+      return own;
+    }
+    // A program that has dropped its privileges may still have another user's HOME.
+    Path other = Path.of(homeVariable, ".docker");
+    return Files.isReadable(other.resolve("config.json")) ? other : own;
   }
 
   /** Returns a warning if the configuration file exists but cannot be read. */

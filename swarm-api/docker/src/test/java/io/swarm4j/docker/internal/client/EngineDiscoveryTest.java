@@ -205,12 +205,14 @@ class EngineDiscoveryTest {
   }
 
   @Test
-  void loginsComeFromTheHomeVariableOnlyIfTheUsersFolderHasNoConfiguration() throws IOException {
-    assertThat(StoredLogins.defaultFolder(home.toString(), "job"))
-        .isEqualTo(Path.of("job", ".docker"));
+  void loginsComeFromTheHomeVariableOnlyIfItAloneHasAConfiguration() throws IOException {
+    String job = home.resolve("job").toString();
+    assertThat(StoredLogins.defaultFolder(home.toString(), job)).isEqualTo(home.resolve(".docker"));
+
+    write("job/.docker/config.json", "{}");
+    assertThat(StoredLogins.defaultFolder(home.toString(), job)).isEqualTo(Path.of(job, ".docker"));
 
     write(".docker/config.json", "{}");
-    assertThat(StoredLogins.defaultFolder(home.toString(), "job"))
-        .isEqualTo(home.resolve(".docker"));
+    assertThat(StoredLogins.defaultFolder(home.toString(), job)).isEqualTo(home.resolve(".docker"));
   }
 }
