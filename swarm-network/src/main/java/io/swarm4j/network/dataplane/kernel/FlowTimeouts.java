@@ -25,6 +25,13 @@ final class FlowTimeouts {
    */
   private static final String ENDED = ", time_wait : 1, close : 1";
 
+  /**
+   * The number of seconds for which connection tracking remembers a connection attempt that has
+   * received no answer. With the kernel's default of two minutes, a client that reuses its port
+   * would be sent to the same dead task again, although the balancer has long withdrawn that task.
+   */
+  private static final int UNANSWERED = 5;
+
   private FlowTimeouts() {}
 
   /**
@@ -35,7 +42,7 @@ final class FlowTimeouts {
     String insert = "insert rule " + Family.V4.table() + " postrouting ";
     String leaving = "ip saddr @" + NatTable.HERE + " oifname != \"s4jb*\"";
     return List.of(
-        policy("brief", ENDED),
+        policy("brief", ENDED + ", syn_sent : " + UNANSWERED),
         policy("patient", ""),
         insert + NatTable.FROM_MESH + " ct timeout set \"brief\"",
         insert + leaving + " ct timeout set \"patient\"");
@@ -49,11 +56,20 @@ final class FlowTimeouts {
   /**
    * Raises the connection tracking timeout for half-closed TCP connections in a task's network
    * namespace. That namespace translates virtual addresses, and could not translate a reply that
-   * arrives after the timeout. The timeout is left unchanged if the task's spec has set it to a
-   * value other than the kernel's default.
+   * arrives after the timeout. Also lowers the timeout for unanswered attempts. A timeout is left
+   * unchanged if the task's spec has set it to a value other than the kernel's default.
    */
   static void inTask(NamespaceTools task) {
-    String script = "[ \"$(cat $0)\" != 60 ] || echo " + HALF_CLOSED + " > $0; true";
-    task.run("sh", "-c", script, "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait");
+    String script =
+        "cd /proc/sys/net/netfilter 2> /dev/null || exit 0; "
+            + replacing("close_wait", 60, HALF_CLOSED)
+            + replacing("syn_sent", 120, UNANSWERED)
+            + "true";
+    task.run("sh", "-c", script);
+  }
+
+  private static String replacing(String state, int usual, int seconds) {
+    String file = "nf_conntrack_tcp_timeout_" + state;
+    return "[ \"$(cat " + file + ")\" != " + usual + " ] || echo " + seconds + " > " + file + "; ";
   }
 }
