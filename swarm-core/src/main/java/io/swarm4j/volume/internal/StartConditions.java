@@ -5,6 +5,7 @@ import io.swarm4j.agent.internal.VolumeNeeds;
 import io.swarm4j.agent.internal.VolumeNeeds.Hold;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Quota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
@@ -156,6 +157,9 @@ final class StartConditions {
   private static List<TaskId> formerWriters(State state, Task task, VolumeName name) {
     boolean job = name.spec().mode().isJob() && task.slot() instanceof SlotKey.Numbered;
     boolean overlaps = !job && name.spec().effectiveUpdate().order() == UpdateOrder.START_FIRST;
+    if (overlaps && !isDeclared(name.spec())) {
+      return List.of();
+    }
     return state.tasksOn(Objects.requireNonNull(task.nodeId())).stream()
         .filter(
             other ->
@@ -171,6 +175,12 @@ final class StartConditions {
         .map(Task::id)
         .sorted()
         .toList();
+  }
+
+  /** Checks whether a service belongs to a stack that a program has declared without a file. */
+  private static boolean isDeclared(ServiceSpec spec) {
+    return spec.labels().containsKey(Quota.NAMESPACE)
+        && !spec.labels().containsKey("com.docker.stack.image");
   }
 
   /**
