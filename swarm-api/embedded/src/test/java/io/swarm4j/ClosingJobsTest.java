@@ -77,14 +77,14 @@ class ClosingJobsTest {
   @ParameterizedTest
   @CsvSource({
     "RETURNS_BEFORE_THE_SIGNAL, 1, COMPLETED",
-    "FAILS_BEFORE_THE_SIGNAL, 1, FAILED",
+    "FAILS_BEFORE_THE_SIGNAL, 2, COMPLETED",
     "RETURNS_AFTER_THE_SIGNAL, 2, COMPLETED",
     "FAILS_AFTER_THE_SIGNAL, 2, COMPLETED",
     "SETS_A_RESULT_AFTER_THE_SIGNAL, 1, COMPLETED"
   })
   @Tag("slow")
-  void aTaskIsRepeatedOnlyIfTheStopSignalHasEndedIt(End end, int expected, JobRun.State state)
-      throws Exception {
+  void aTaskThatEndsDuringTheCloseIsRepeatedUnlessItHasCompleted(
+      End end, int expected, JobRun.State state) throws Exception {
     try (Swarm swarm = open(end)) {
       swarm.services().create(ServiceSpec.of("sentinel", "sentinel"));
       swarm.services().awaitConverged("sentinel", LIMIT);
