@@ -58,7 +58,7 @@ class ScopeWalkTest {
     decide(Decision.PART, Swarm.class, "records services stacks tasks volumes");
     decide(Decision.PART, Services.class, "asGiven");
     confined(Swarm.class, "as await close detach imageResolver knownView name nameServers");
-    confined(Swarm.class, "nodeAddresses");
+    confined(Swarm.class, "awaitClosed nodeAddresses");
     confined(Swarm.class, "portProblems scope time view watch watchEvents watchInBatches");
     confined(Services.class, "apply await awaitConverged create explain get health image list");
     confined(Services.class, "logs plan remove rollback rollbackTo scale tasks update uri");
@@ -184,6 +184,9 @@ class ScopeWalkTest {
     List<Object> shown = new ArrayList<>();
     String outcome = "returned";
     Object result = null;
+    if (method.getName().equals("awaitClosed")) {
+      Thread.currentThread().interrupt(); // The swarm stays open, so only this ends the call.
+    }
     try {
       result = settled(method.invoke(part.apply(tenant), values));
       shown.add(result);
