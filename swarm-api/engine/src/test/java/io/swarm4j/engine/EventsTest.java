@@ -137,7 +137,7 @@ class EventsTest {
   @Timeout(120)
   void aListenerThatFallsBehindHoldsUpNoStreamAndContinuesAfterTheGap() throws Exception {
     Swarm swarm = fixture.swarm;
-    BufferedReader stream = listen("{\"type\":{\"service\":true}}");
+    BufferedReader stream = listen("{\"type\":{\"service\":true,\"config\":true}}");
     CompletableFuture<Void> letGo = new CompletableFuture<>();
     CompletableFuture<SwarmEvent> heard = new CompletableFuture<>();
     swarm.watch(
@@ -153,6 +153,9 @@ class EventsTest {
     for (int i = 0; i < 200; i++) { // Write more data than the swarm buffers for watchers.
       swarm.configs().create(new ConfigSpec("c", Map.of(), large, false));
       swarm.configs().remove("c");
+      // Reading each event keeps this loop from outrunning the stream's own thread.
+      assertThat(next(stream).at("/Action").asText()).isEqualTo("create");
+      assertThat(next(stream).at("/Action").asText()).isEqualTo("remove");
     }
 
     swarm.services().create(ServiceSpec.of("web", "app").withReplicas(0));
