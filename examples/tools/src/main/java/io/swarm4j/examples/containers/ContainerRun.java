@@ -103,7 +103,7 @@ record ContainerRun(Path examples, List<Event> events, @Nullable String release)
     try (Witness witness = new Witness(machine, application.databaseFilter())) {
       String first = release == null && seed % 2 == 1 ? FORMER_RELEASE : release;
       new Sequence(machine, application, witness, random).run(order, first, release, report);
-      report.accept("all " + witness.confirmedRows() + " confirmed rows were kept");
+      report.accept(witness.summary());
     }
   }
 }

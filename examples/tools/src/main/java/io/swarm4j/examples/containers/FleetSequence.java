@@ -74,7 +74,7 @@ final class FleetSequence {
         witness.checkDatabase();
         databaseHome();
       }
-      report.accept("all " + witness.confirmedRows() + " confirmed rows were kept");
+      report.accept(witness.summary());
     }
   }
 

@@ -3,6 +3,9 @@ package io.swarm4j.examples.containers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,6 +125,21 @@ final class Machine implements AutoCloseable {
     Process process = enter(command).start();
     process.getOutputStream().close();
     return finish(process);
+  }
+
+  /**
+   * Sends a GET request to the engine's API without starting a process.
+   *
+   * @return the response with its headers, or an empty string if the engine is away
+   */
+  String askEngine(String path) {
+    var socket = UnixDomainSocketAddress.of("/proc/" + init + "/root/run/docker.sock");
+    try (SocketChannel channel = SocketChannel.open(socket)) {
+      channel.write(UTF_8.encode("GET " + path + " HTTP/1.0\r\n\r\n"));
+      return new String(Channels.newInputStream(channel).readAllBytes(), UTF_8);
+    } catch (IOException away) {
+      return "";
+    }
   }
 
   /**

@@ -1,11 +1,17 @@
 package io.swarm4j.examples.containers;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Witness implements AutoCloseable {
   private static final long PAUSE_MILLIS = 300;
+  private static final Pattern NAME = Pattern.compile("\"Names\":\\[\"/([^\"]+)");
 
   private final Machine machine;
   private final String databaseFilter;
@@ -36,6 +43,7 @@ final class Witness implements AutoCloseable {
   }
 
   private void write() {
+    Map<String, SqlSession> sessions = new HashMap<>();
     try {
       List<String> before = List.of();
       for (int row = 1; !closed; Thread.sleep(PAUSE_MILLIS)) {
@@ -47,22 +55,30 @@ final class Witness implements AutoCloseable {
         before = servers;
         for (String server : servers) {
           String insert = "create table if not exists ledger (n int); insert into ledger values ";
-          if (sql(server, insert + "(" + row + ")").output().endsWith("INSERT 0 1")) {
+          SqlSession session = sessions.remove(server);
+          session = session == null ? new SqlSession(machine, server) : session;
+          if (session.insert(insert + "(" + row + ")")) {
             confirmed.add(row);
+            sessions.put(server, session);
+          } else {
+            session.close();
           }
           row++;
         }
       }
     } catch (IOException | InterruptedException failed) {
       fault = "the witness has failed: " + failed;
+    } finally {
+      sessions.values().forEach(SqlSession::close);
     }
   }
 
   /** Returns the names of the database's running containers, or none if the engine is away. */
-  List<String> servers() throws IOException, InterruptedException {
-    Machine.Result listing =
-        machine.attempt("docker ps --format '{{.Names}}' --filter " + databaseFilter);
-    return listing.succeeded() ? listing.output().lines().toList() : List.of();
+  List<String> servers() {
+    String filter = "{\"" + databaseFilter.replace("=", "\":[\"") + "\"]}";
+    String listing =
+        machine.askEngine("/containers/json?filters=" + URLEncoder.encode(filter, UTF_8));
+    return NAME.matcher(listing).results().map(name -> name.group(1)).toList();
   }
 
   private Machine.Result sql(String server, String statement)
@@ -70,8 +86,16 @@ final class Witness implements AutoCloseable {
     return machine.attempt("docker exec " + server + " psql -U postgres -Atc '" + statement + "'");
   }
 
-  int confirmedRows() {
-    return confirmed.size();
+  /**
+   * Returns a line with the number of confirmed rows.
+   *
+   * @throws Violation if there are none, because the checks would then have proved nothing
+   */
+  String summary() {
+    if (confirmed.isEmpty()) {
+      throw new Violation("the database has confirmed no row");
+    }
+    return "all " + confirmed.size() + " confirmed rows were kept";
   }
 
   /** Checks that the database has one server, which has every row that was confirmed. */
