@@ -142,7 +142,7 @@ final class FleetSequence {
   private Promise cause(FleetEvent event, FleetMember victim, boolean leads)
       throws IOException, InterruptedException {
     long begun = now();
-    long absence = 2000 + random.nextInt(8000);
+    long absence = 2000L + random.nextInt(8000);
     return switch (event) {
       case REDEPLOYMENT -> {
         victim.end("TERM");

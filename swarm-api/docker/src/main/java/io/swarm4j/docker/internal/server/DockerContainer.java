@@ -402,7 +402,7 @@ final class DockerContainer extends EngineTask
       throws InterruptedException {
     for (boolean first = true; !lifecycle.isAbandoned(); first = false) {
       Optional<TaskId> former =
-          server.retrying().getRetryingServerErrors(search::get, () -> !lifecycle.isAbandoned());
+          server.retrying().getRetryingServerErrors(search, () -> !lifecycle.isAbandoned());
       if (former.isEmpty()) {
         return;
       } else if (first) {
