@@ -111,7 +111,9 @@ public final class Redactor {
       map.forEach(
           (key, each) -> {
             shown.add(key.toString());
-            collect(RecordText.below(path, key), each, isShown, shows);
+            if (!key.equals(Quota.NAMESPACE)) { // The name of a stack is public.
+              collect(RecordText.below(path, key), each, isShown, shows);
+            }
           });
     } else if (value instanceof Collection<?> collection) {
       collection.forEach(each -> collect(path, each, isShown, shows));

@@ -144,6 +144,17 @@ class RedactorTest {
   }
 
   @Test
+  void theNameOfAStackStaysVisibleUnlessItIsAlsoASensitiveValue() {
+    ServiceSpec spec =
+        ServiceSpec.of("shop_db", "db").withLabels(Map.of("com.docker.stack.namespace", "shop"));
+    String error = "the database shop does not exist";
+
+    assertThat(Redactor.ofTaskErrors(spec).redact(error)).isEqualTo(error);
+    assertThat(Redactor.ofTaskErrors(spec.withEnv("PASSWORD", "shop")).redact(error))
+        .doesNotContain("shop");
+  }
+
+  @Test
   void aCommandLineInPlaceOfAProgramIsHidden() {
     ServiceSpec spec = spec(ContainerSpec.of("db").withArgs(List.of("mysql -pswordfish")));
 
