@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 final class OperatorRules {
   private static final Pattern OF_NFT =
       Pattern.compile("iifname \"s4jb\\*\".* (ip6?) daddr .*\\b(?:drop|reject)\\b");
+  private static final Pattern DORMANT = Pattern.compile("^\\s*flags .*\\bdormant\\b");
   private static final Pattern OF_IPTABLES =
       Pattern.compile("^-A (?!SWARM4J-)\\S+ (?:.* )?-d (\\S+) -i s4jb\\+ .*-j (?:DROP|REJECT)\\b");
 
@@ -82,16 +83,17 @@ final class OperatorRules {
 
   /**
    * Returns {@code ip} and {@code ip6}, as far as the listings have such rules outside the swarm's
-   * own tables.
+   * own tables and dormant tables.
    */
   static Set<String> families(List<String> listings) {
     Set<String> families = new HashSet<>();
-    boolean own = false;
+    boolean ignored = false;
     for (String line : listings) {
-      own = line.startsWith("table ") ? line.contains(" swarm4j") : own;
+      ignored = line.startsWith("table ") ? line.contains(" swarm4j") : ignored;
+      ignored |= DORMANT.matcher(line).find();
       Matcher ofNft = OF_NFT.matcher(line);
       Matcher ofIptables = OF_IPTABLES.matcher(line);
-      if (!own && ofNft.find()) {
+      if (!ignored && ofNft.find()) {
         families.add(ofNft.group(1));
       } else if (ofIptables.find()) {
         families.add(ofIptables.group(1).contains(":") ? "ip6" : "ip");

@@ -24,6 +24,15 @@ class OperatorRulesTest {
     assertThat(OperatorRules.families(ONLY_IPV4.lines().toList())).containsExactly("ip");
   }
 
+  @Test
+  void theRulesOfADormantTableDoNotCount() {
+    String dormant = ONLY_IPV4.replace("site {", "site {\n\tflags dormant");
+
+    assertThat(OperatorRules.families(dormant.lines().toList())).isEmpty();
+    assertThat(OperatorRules.families((dormant + ONLY_IPV4).lines().toList()))
+        .containsExactly("ip");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
