@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.Admission;
 import io.swarm4j.StackConvergence;
 import io.swarm4j.Stacks;
+import io.swarm4j.Stacks.Leftovers;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.ComposeException;
 import io.swarm4j.compose.ComposeFile;
@@ -380,6 +381,60 @@ class ComposeUpTest {
         .singleElement()
         .asString()
         .startsWith("shop_c: the file no longer has");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"plain, stop-first", "db, stop-first", "plain, start-first"})
+  void renamedServiceStartsAfterItsPrunedPredecessorHasEnded(String image, String order)
+      throws Exception {
+    String file =
+        """
+        services:
+          %s:
+            image: localhost/%s:1
+            command:
+              - sh
+              - -c
+              - trap 'sleep 3; echo end >> /data/order; exit' TERM; echo start >> /data/order; while true; do sleep 0.1; done
+            volumes: ["data:/data"]
+            deploy: {update_config: {order: %s}}
+        volumes: {data: }
+        """;
+    Swarm swarm = shop.start();
+    shop.write(file.formatted("db", "plain", order));
+    shop.up(swarm);
+
+    Path renamed = shop.write(file.formatted("pg", image, order));
+    swarm.stacks().deploy(ComposeFile.read(renamed, ComposeFixture.OPTIONS), Leftovers.PRUNE);
+    swarm.stacks().awaitConverged("shop", LIMIT);
+
+    assertThat(shop.inside("shop_pg", "cat /data/order").lines())
+        .containsExactly("start", "end", "start");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"stop, false", "stop, true", "kill -s USR1, false", "kill -s USR1, true"})
+  void endedServiceThatTheFileNoLongerHasNeitherStartsNorFailsTheWait(String end, boolean unseen)
+      throws Exception {
+    shop.write("services: {db: {image: 'localhost/plain:1', SERVER}}");
+    Swarm swarm = shop.start();
+    shop.up(swarm);
+    String ended = shop.only("shop_db");
+    if (unseen) {
+      swarm.detach();
+    }
+    host.docker((end + " " + ended).split(" "));
+    if (unseen) {
+      host.docker("wait", ended);
+      swarm = shop.start();
+    } else {
+      awaitEnd(swarm, "shop_db");
+    }
+    shop.write("services: {pg: {image: 'localhost/plain:1', SERVER}}");
+
+    shop.up(swarm);
+
+    assertThat(shop.running("shop_")).singleElement().asString().startsWith("shop_pg");
   }
 
   @Test

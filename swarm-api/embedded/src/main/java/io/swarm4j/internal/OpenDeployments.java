@@ -12,13 +12,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deployments of a swarm with {@code docker()} that still wait for the engine. This class is
- * thread-safe.
+ * The deployments of a swarm with {@code docker()} that still wait for the engine, and the services
+ * that the last file of each stack has left out. This class is thread-safe.
  */
 public final class OpenDeployments {
 
   private final Map<String, CompletableFuture<?>> newest = new ConcurrentHashMap<>();
   private final Map<Object, Set<ServiceId>> unchecked = new ConcurrentHashMap<>();
+  private final Map<String, Set<ServiceId>> leftovers = new ConcurrentHashMap<>();
 
   /** Runs a deployment after the earlier ones of its stack, which a slow build could delay. */
   public <T> CompletionStage<T> inOrder(String stack, Supplier<CompletionStage<T>> deployment) {
@@ -39,6 +40,15 @@ public final class OpenDeployments {
   public void holdUntil(CompletionStage<?> checked, Set<ServiceId> services) {
     unchecked.put(checked, services);
     Callbacks.whenComplete(checked, (done, failure) -> unchecked.remove(checked));
+  }
+
+  /** Records which services of a stack its file no longer has. */
+  public void setLeftovers(String stack, Set<ServiceId> services) {
+    leftovers.compute(stack, (name, former) -> services.isEmpty() ? null : services);
+  }
+
+  public boolean isLeftover(ServiceId service) {
+    return leftovers.values().stream().anyMatch(services -> services.contains(service));
   }
 
   public boolean holds(ServiceId service) {

@@ -31,6 +31,9 @@ final class ComposeShop implements Application {
         DATABASE:
           image: DATABASE_IMAGE
           restart: "RESTART"
+          # SIGTERM lets the server wait for the witness's session, so it stops slowly.
+          stop_signal: SIGTERM
+          stop_grace_period: 3s
           environment: {POSTGRES_PASSWORD_FILE: /run/secrets/password}
           secrets: [password]
           volumes: ["rows:/var/lib/postgresql/data"]

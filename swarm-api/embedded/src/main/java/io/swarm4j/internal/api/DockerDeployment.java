@@ -26,6 +26,7 @@ import io.swarm4j.time.internal.Failures;
 import io.swarm4j.write.internal.RequestContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -77,6 +78,9 @@ final class DockerDeployment {
 
   private final List<String> warnings = new ArrayList<>();
   private final CompletableFuture<Boolean> stored = new CompletableFuture<>();
+
+  /** The services that the transaction has kept, although the file no longer has them. */
+  private volatile Set<ServiceId> leftIds = Set.of();
 
   /** Submits the transaction of the deployment. */
   interface Write {
@@ -187,8 +191,11 @@ final class DockerDeployment {
     }
     Supplier<CompletionStage<Deployment>> steps =
         () -> host.forUsers(obtainImages()).thenCompose(obtained -> surveyAndWrite(context, write));
-    return UpdateCall.send(
-        () -> host.deployments().inOrder(host.scope() + "/" + stack.name(), steps));
+    return UpdateCall.send(() -> host.deployments().inOrder(key(), steps));
+  }
+
+  private String key() {
+    return host.scope() + "/" + stack.name();
   }
 
   private CompletionStage<?> obtainImages() {
@@ -262,7 +269,7 @@ final class DockerDeployment {
   private CompletionStage<Survey> survey(View before) {
     Set<String> images = new HashSet<>();
     services(before, compared).forEach(each -> images.add(each.spec().task().container().image()));
-    if (images.isEmpty() && services(before, started).isEmpty()) {
+    if (images.isEmpty() && services(before, started).isEmpty() && leftovers(before).isEmpty()) {
       return CompletableFuture.completedFuture(Survey.EMPTY);
     }
     return engines.stream()
@@ -274,7 +281,10 @@ final class DockerDeployment {
 
   private CompletionStage<Survey> awaitReports(View before, Survey survey) {
     List<TaskId> ended =
-        services(before, started).stream()
+        Stream.concat(
+                services(before, started).stream(),
+                leftovers(before).stream()
+                    .filter(each -> EndedServices.includes(host, each.spec())))
             .flatMap(service -> before.tasksOf(service.id()).stream())
             .filter(task -> task.isDesiredAlive() && EndedServices.hasEnded(task, survey))
             .map(Task::id)
@@ -330,6 +340,7 @@ final class DockerDeployment {
         .whenComplete(
             (done, failure) -> {
               if (failure == null) {
+                host.deployments().setLeftovers(key(), leftIds);
                 stored.complete(true);
               } else {
                 stored.completeExceptionally(failure);
@@ -359,27 +370,28 @@ final class DockerDeployment {
     }
     List<String> all = new ArrayList<>(done.warnings());
     all.addAll(warnings);
-    all.addAll(leftovers(tx));
+    List<Service> left = leftovers(tx);
+    left.forEach(service -> all.add(leftoverWarning(service.name())));
+    leftIds = left.stream().map(Service::id).collect(Collectors.toSet());
     return new Deployment(done.created(), done.updated(), done.unchanged(), done.removed(), all);
   }
 
-  /** Returns a warning for each service of the stack that the file no longer has. */
-  private List<String> leftovers(State state) {
+  /** Returns the services of the stack that the file no longer has. */
+  private List<Service> leftovers(State state) {
     Set<String> written = new HashSet<>(names(spec -> true));
     written.addAll(reading.omitted());
     return state.services().stream()
         .filter(service -> reading.stack() != null && !service.isRemoved())
         .filter(service -> StackRemoval.owns(stack.name(), service))
-        .map(Service::name)
-        .filter(name -> !written.contains(name))
-        .sorted()
-        .map(
-            name ->
-                name
-                    + ": the file no longer has this service, which is kept; remove it with"
-                    + " services().remove(\""
-                    + name
-                    + "\"), or deploy with Leftovers.PRUNE")
+        .filter(service -> !written.contains(service.name()))
+        .sorted(Comparator.comparing(Service::name))
         .toList();
+  }
+
+  private static String leftoverWarning(String name) {
+    return name
+        + ": the file no longer has this service, which is kept; remove it with services().remove(\""
+        + name
+        + "\"), or deploy with Leftovers.PRUNE; both delete its unnamed volumes, but no named one";
   }
 }

@@ -114,6 +114,15 @@ final class EndedServices {
         && isAwaited(state, service);
   }
 
+  /** Checks whether a service has ended, and no deployment starts it because its file lacks it. */
+  static boolean isEndedLeftover(Host host, Service service) {
+    View view = host.known();
+    return host.deployments().isLeftover(service.id())
+        && includes(host, service.spec())
+        && view.tasksOf(service.id()).stream().noneMatch(Task::isDesiredAlive)
+        && !lastOfEndedSlots(view, service).isEmpty();
+  }
+
   /** Checks whether the wait for a stack must last until a service has completed. */
   static boolean mustComplete(Host host, Service service) {
     return includes(host, service.spec())

@@ -369,7 +369,10 @@ public record StacksApi(Host host) implements Stacks {
   @Override
   public CompletionStage<StackConvergence> awaitAsync(String name, Duration timeout) {
     host.watches().requireOpen();
-    List<Service> services = services(name);
+    List<Service> services =
+        services(name).stream()
+            .filter(service -> !EndedServices.isEndedLeftover(host, service))
+            .toList();
     if (services.isEmpty()) {
       throw NotFoundException.of("stack", name);
     }

@@ -10,9 +10,11 @@ import io.swarm4j.docker.internal.container.ContainerTools;
 import io.swarm4j.docker.internal.container.SessionLock;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +52,7 @@ public final class WriterGate {
 
   /** What another writer of a volume is to a task. */
   enum Kind {
-    /** A container of this node that should no longer run. */
+    /** A container of this swarm that should no longer run. */
     FORMER,
     /** A container that would corrupt the task's data. */
     COPY,
@@ -200,6 +202,9 @@ public final class WriterGate {
       return Kind.FORMER;
     } else if (writer.sharing().declared()) {
       return null;
+    } else if (ComposeProject.includes(writer.task().service()) && isOfRemovedService(other)) {
+      // The leader names the former writers of other services, but not those of a Compose project.
+      return Kind.FORMER;
     }
     boolean isTask = managed.knows(other.id()) || other.runsTask(tools);
     boolean sameCommand = writer.hasCommandOf(other, tools);
@@ -227,6 +232,14 @@ public final class WriterGate {
     return own != null
         ? own.isOver()
         : server.isOfThisHost(other, task.task().serviceId()::equals) && other.runsTask(tools);
+  }
+
+  private boolean isOfRemovedService(ListedContainer other) {
+    return ContainerLabels.service(other.labels())
+            .map(views.get()::service)
+            .filter(Service::isRemoved)
+            .isPresent()
+        && other.runsTask(tools);
   }
 
   private boolean isShared(ListedContainer other) {
