@@ -49,6 +49,7 @@ class OutsideStopsTest {
 
   enum Event {
     DOCKER_STOP,
+    DOCKER_STOP_WHILE_DETACHED,
     SURVIVED_SIGNAL,
     ENGINE_RESTART,
     ENGINE_RESTART_WHILE_DETACHED,
@@ -75,6 +76,7 @@ class OutsideStopsTest {
   @ParameterizedTest
   @CsvSource({
     "DOCKER_STOP,                   ON_FAILURE, OTHER_CLIENT, FAILED",
+    "DOCKER_STOP_WHILE_DETACHED,    ON_FAILURE, OTHER_CLIENT, FAILED",
     "SURVIVED_SIGNAL,               ON_FAILURE, ITSELF,       COMPLETE",
     "END_WHILE_DETACHED,            ON_FAILURE, ITSELF,       COMPLETE",
     "ENGINE_RESTART,                NONE,       SHUTDOWN,     SHUTDOWN",
@@ -123,7 +125,7 @@ class OutsideStopsTest {
 
   private void cause(Event event, String container) {
     switch (event) {
-      case DOCKER_STOP -> host.docker("stop", container);
+      case DOCKER_STOP, DOCKER_STOP_WHILE_DETACHED -> host.docker("stop", container);
       case SURVIVED_SIGNAL, END_WHILE_DETACHED -> {
         host.docker("kill", "-s", "HUP", container);
         host.docker("exec", "-d", container, "touch", "/tmp/done");

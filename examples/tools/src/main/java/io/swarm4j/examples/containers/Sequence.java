@@ -228,8 +228,7 @@ final class Sequence {
       endBySignal();
     }
     story.add(line);
-    // A stop that no node sees cannot be told from the end of a job's work, so it spares the jobs.
-    machine.run(endsFirst ? line.replace(ALL, "$(docker ps -q " + SERVICES + ")") : line);
+    machine.run(line);
     if (!endsFirst) {
       Thread.sleep(REPORT_MILLIS);
       pause(2000);

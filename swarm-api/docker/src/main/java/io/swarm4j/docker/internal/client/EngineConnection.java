@@ -34,9 +34,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
@@ -353,6 +355,33 @@ public final class EngineConnection implements AutoCloseable {
 
   private static String archivePath(String container, String path) {
     return "/containers/" + container + "/archive?path=" + URLEncoder.encode(path, UTF_8);
+  }
+
+  /**
+   * Returns the events of a container's signals that the engine still remembers from a period of
+   * its own clock. This method blocks until that period is over.
+   */
+  public List<JsonNode> signals(String container, Instant since, Instant until) {
+    ObjectNode filters = JSON.createObjectNode();
+    filters.putArray("container").add(container);
+    filters.putArray("event").add("kill");
+    String path =
+        String.format(
+            Locale.ROOT,
+            "/events?since=%d.%09d&until=%d.%09d&filters=%s",
+            since.getEpochSecond(),
+            since.getNano(),
+            until.getEpochSecond(),
+            until.getNano(),
+            URLEncoder.encode(filters.toString(), UTF_8));
+    try (Response response =
+        http.execute(Request.builder().method(Request.Method.GET).path(path).build())) {
+      return response.getStatusCode() == 200
+          ? JSON.readerFor(JsonNode.class).<JsonNode>readValues(response.getBody()).readAll()
+          : List.of();
+    } catch (IOException broken) {
+      throw new UncheckedIOException(broken);
+    }
   }
 
   private Answer ask(Request.Builder request, String path) {

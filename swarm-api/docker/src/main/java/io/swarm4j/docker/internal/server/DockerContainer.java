@@ -927,6 +927,9 @@ final class DockerContainer extends EngineTask
         return;
       }
       Exit exit = exitOf(found);
+      if (adopted != null && !EngineContainers.runs(adopted) && !guard.isStopping()) {
+        witness.recall(found);
+      }
       EndFacts facts =
           guard.isStopping() || !isWanted()
               ? new EndFacts(EndFacts.Stop.BY_NODE, false, 0)

@@ -1,5 +1,6 @@
 package io.swarm4j.docker.internal.server;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.model.Event;
 import io.swarm4j.agent.internal.EndFacts;
@@ -41,6 +42,9 @@ final class StopWitness {
   /** The least time after a stop signal in which an exit counts as its effect. */
   private static final Duration MIN_GRACE = Duration.ofSeconds(1);
 
+  /** How long after an exit the engine may record the signal that has caused it. */
+  private static final Duration LATE_EVENT = Duration.ofMillis(500);
+
   private final EngineConnection engine;
 
   /** The engine's time of the latest signal of each number. */
@@ -61,6 +65,27 @@ final class StopWitness {
     signals.put(
         number(attributes == null ? "" : attributes.getOrDefault("signal", "")),
         Instant.EPOCH.plusNanos(Objects.requireNonNullElse(kill.getTimeNano(), 0L)));
+  }
+
+  /**
+   * Records the signals that the engine remembers of a container that has exited before its
+   * adoption. An engine that has restarted since knows only the signals of its own clean-up, so it
+   * is not asked. This method blocks.
+   */
+  void recall(InspectContainerResponse exited) {
+    Instant started = EngineRestarts.timeOf(exited.getState().getStartedAt());
+    Instant finished = EngineRestarts.timeOf(exited.getState().getFinishedAt());
+    if (started != null
+        && finished != null
+        && finished.isAfter(started)
+        && !engine.isPodman()
+        && !EngineRestarts.happenedSince(exited, engine)) {
+      for (JsonNode kill : engine.signals(exited.getId(), started, finished.plus(LATE_EVENT))) {
+        signals.put(
+            number(kill.at("/Actor/Attributes/signal").asText()),
+            Instant.EPOCH.plusNanos(kill.path("timeNano").asLong()));
+      }
+    }
   }
 
   /** Records the event with which the engine completes {@code docker stop}. */
