@@ -71,8 +71,9 @@ final class StatusMerge {
     }
   }
 
-  private static void apply(Transaction tx, NodeId node, TaskId id, TaskStatus reported) {
+  private static void apply(Transaction tx, NodeId node, TaskId id, TaskStatus sent) {
     Task task = tx.task(id);
+    TaskStatus reported = task == null ? sent : keepingReady(task, sent);
     if (task == null
         || !node.equals(task.nodeId())
         || reported.state().isBefore(task.state())
@@ -145,5 +146,20 @@ final class StatusMerge {
       return reported;
     }
     return reported.because(held, reported.err().isEmpty() ? task.status().err() : reported.err());
+  }
+
+  /**
+   * Returns the status of a ready task that its restarted node is preparing again. The state cannot
+   * go back, but users and the orchestrator must learn when a wait for a volume begins and ends.
+   */
+  private static TaskStatus keepingReady(Task task, TaskStatus reported) {
+    boolean concernsVolume =
+        reported.reason() instanceof Reason.AwaitingVolume
+            || task.status().reason() instanceof Reason.AwaitingVolume;
+    return concernsVolume
+            && task.state() == TaskState.READY
+            && reported.state() == TaskState.PREPARING
+        ? task.status().because(reported.reason(), reported.err())
+        : reported;
   }
 }

@@ -19,6 +19,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.Takeovers;
@@ -87,7 +88,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       report("has no job status yet");
       return;
     }
-    if (!status.waiting().isEmpty()) {
+    if (!status.waiting().isEmpty() && !WorkerLabels.isPaused(service.spec())) {
       report("has not yet started the missed runs " + status.waiting());
     }
     for (JobRun run : status.active()) {

@@ -90,6 +90,7 @@ class ConfirmedRowsTest {
     "RESTORES, 1263, a second restore took a newer copy for a diverged one",
     "RESTORES, 1690, releasing an outdated copy gave up the newer one",
     "RESTORES, 1985, the copy of a service that a restore had lost got no notice",
+    "RESTORES, 73004970, a ready task kept an outdated remedy after a restart of its node",
     "RESTORES_WITH_NEIGHBORS, 4884, a job's claim hid that a service had left the copy",
     "LATE_NODES, 15317, a node noted a new volume only a minute later, because another task waited",
     "LATE_NODES, 30672, a further restore took one of two diverged copies for outdated",

@@ -91,6 +91,8 @@ class StoriesTest {
     "fences, 8371, a rebalancing waited for a roll-out of an earlier time as leader",
     "role-changes, 21, a manager came back into the group while it was demoted",
     "operations, 455, tasks that had completed before a rollback completed it",
+    "contention, 74000826, a restarted node could not report that a ready task waits for a volume",
+    "cluster, 74000952, the checker expected a paused worker to start its missed runs",
     "contention, 595, a limit for each node was held against a task of an earlier spec",
     "cluster, 4368, a member that was away for a moment was given no time to recover",
     "releases, 422, a follower took a run that it had not heard of for that of a release",
