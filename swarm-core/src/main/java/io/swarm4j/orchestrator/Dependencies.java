@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A service of a {@link ComposeProject} follows the rules of Docker Compose. It counts as
  * started only after the runtime has started its containers, even if they have exited since, and
- * all of its replicas are awaited.
+ * all of its replicas are awaited. While it is being recreated, only its new tasks count.
  */
 final class Dependencies {
   private Dependencies() {}
@@ -101,7 +101,26 @@ final class Dependencies {
     Predicate<Task> settled =
         reached.or(task -> task.state().isTerminal()).or(TaskWaits::isUnschedulable);
     return state.slotsOf(service.id()).stream()
-        .allMatch(slot -> sinceLastLoss(state.tasksIn(service.id(), slot)).anyMatch(settled));
+        .allMatch(
+            slot ->
+                sinceLastLoss(state.tasksIn(service.id(), slot))
+                    .filter(task -> !isBeingRecreated(state, service, task))
+                    .anyMatch(settled));
+  }
+
+  /**
+   * Checks whether an update is about to replace a task in the manner of Compose, which starts
+   * dependents only afterwards. An update that the file configures may last long, and is not
+   * awaited.
+   */
+  private static boolean isBeingRecreated(State state, Service service, Task task) {
+    return service.spec().update() == null
+        && !service.spec().mode().isJob()
+        && !ServiceWrites.isPaused(service)
+        && !ComposeProject.isContainer(service.spec())
+        && task.desiredState() != TaskState.REMOVE
+        && task.slot() instanceof SlotKey.Numbered
+        && OutdatedTasks.isOutdated(state, service, task);
   }
 
   /**
