@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -410,6 +411,50 @@ class ComposeUpTest {
 
     assertThat(shop.inside("shop_pg", "cat /data/order").lines())
         .containsExactly("start", "end", "start");
+  }
+
+  @Test
+  void renamedServiceAwaitsAPrunedPredecessorWhoseStartIsUnderWay() throws Exception {
+    String file =
+        "{services: {%s: {image: 'localhost/plain:1', SERVER, stop_grace_period: 1s,"
+            + " volumes: ['data:/data']}}, volumes: {data: {}}}";
+    CompletableFuture<Boolean> starting = new CompletableFuture<>();
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    try (EngineProxy proxy = new EngineProxy(folder.resolve("proxy.sock"), host.socket());
+        Swarm swarm =
+            Swarm.builder()
+                .runtime(DockerRuntime.factory(docker -> docker.engine(proxy.address())))
+                .start()) {
+      proxy.rule(
+          request -> {
+            if (request.contains("/start") && starting.complete(true)) {
+              released.join();
+            }
+            return EngineProxy.Fate.PASS;
+          });
+      try {
+        shop.write(file.formatted("db"));
+        shop.deploy(swarm);
+        starting.get();
+
+        Path renamed = shop.write(file.formatted("pg"));
+        swarm.stacks().deploy(ComposeFile.read(renamed, ComposeFixture.OPTIONS), Leftovers.PRUNE);
+
+        assertThat(
+                swarm.await(
+                    view ->
+                        view.tasksOf(view.serviceNamed("shop_pg").id()).stream()
+                            .anyMatch(task -> task.status().err().contains("a removed service")),
+                    LIMIT))
+            .isTrue();
+        assertThat(shop.running("shop_")).isEmpty();
+      } finally {
+        released.complete(true);
+      }
+
+      swarm.stacks().awaitConverged("shop", LIMIT);
+      assertThat(shop.running("shop_")).singleElement().asString().startsWith("shop_pg");
+    }
   }
 
   @ParameterizedTest

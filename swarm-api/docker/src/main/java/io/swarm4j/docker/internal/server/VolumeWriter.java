@@ -69,6 +69,17 @@ record VolumeWriter(
         .toList();
   }
 
+  /** Checks whether another task writes to a named volume to which this task writes. */
+  boolean sharesVolumeWith(TaskContext other) {
+    return writtenVolumes(task).anyMatch(name -> writtenVolumes(other).anyMatch(name::equals));
+  }
+
+  private static Stream<String> writtenVolumes(TaskContext task) {
+    return namedVolumes(task)
+        .filter(mount -> !mount.readOnly())
+        .map(mount -> Objects.requireNonNull(mount.source()));
+  }
+
   boolean hasCommandOf(ListedContainer other, ContainerTools tools) {
     List<String> command =
         Stream.concat(entrypoint.stream(), arguments.stream()).dropWhile(String::isEmpty).toList();

@@ -91,6 +91,10 @@ public final class WriterGate {
 
   /** Returns why a task must not start yet. Logs the writers beside which it may start. */
   Optional<Obstacle> obstacle(VolumeWriter writer) {
+    Optional<Obstacle> predecessor = removedWriter(writer);
+    if (predecessor.isPresent()) {
+      return predecessor;
+    }
     List<Conflict> conflicts;
     try {
       conflicts = conflicts(writer, running());
@@ -123,6 +127,41 @@ public final class WriterGate {
                 .map(Reason.AwaitingPredecessor::new)
                 .orElse(null),
             text));
+  }
+
+  /**
+   * Returns the wait for a removed service's container on this node. The engine's list lacks that
+   * container while its start is under way.
+   */
+  private Optional<Obstacle> removedWriter(VolumeWriter writer) {
+    if (!awaitsRemovedServices(writer)) {
+      return Optional.empty();
+    }
+    return managed.byId().values().stream()
+        .filter(other -> !other.isOver())
+        .flatMap(other -> other.asWriter().stream())
+        .map(VolumeWriter::task)
+        .filter(other -> !other.task().serviceId().equals(writer.task().task().serviceId()))
+        .filter(other -> isRemoved(other.task().serviceId()) && writer.sharesVolumeWith(other))
+        .findFirst()
+        .map(
+            other ->
+                new Obstacle(
+                    new Reason.AwaitingPredecessor(other.task().id()),
+                    "task "
+                        + other.name()
+                        + " of a removed service may still write to its volume; the task starts"
+                        + " when that task has ended"));
+  }
+
+  /** The leader names the former writers of other services, but not those of a Compose project. */
+  private static boolean awaitsRemovedServices(VolumeWriter writer) {
+    return ComposeProject.includes(writer.task().service()) && !writer.sharing().declared();
+  }
+
+  private boolean isRemoved(ServiceId id) {
+    Service service = views.get().service(id);
+    return service != null && service.isRemoved();
   }
 
   /**
@@ -202,8 +241,9 @@ public final class WriterGate {
       return Kind.FORMER;
     } else if (writer.sharing().declared()) {
       return null;
-    } else if (ComposeProject.includes(writer.task().service()) && isOfRemovedService(other)) {
-      // The leader names the former writers of other services, but not those of a Compose project.
+    } else if (awaitsRemovedServices(writer)
+        && ContainerLabels.service(other.labels()).filter(this::isRemoved).isPresent()
+        && other.runsTask(tools)) {
       return Kind.FORMER;
     }
     boolean isTask = managed.knows(other.id()) || other.runsTask(tools);
@@ -232,14 +272,6 @@ public final class WriterGate {
     return own != null
         ? own.isOver()
         : server.isOfThisHost(other, task.task().serviceId()::equals) && other.runsTask(tools);
-  }
-
-  private boolean isOfRemovedService(ListedContainer other) {
-    return ContainerLabels.service(other.labels())
-            .map(views.get()::service)
-            .filter(Service::isRemoved)
-            .isPresent()
-        && other.runsTask(tools);
   }
 
   private boolean isShared(ListedContainer other) {
