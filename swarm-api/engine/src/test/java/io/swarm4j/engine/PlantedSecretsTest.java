@@ -81,6 +81,7 @@ class PlantedSecretsTest {
           "ServiceSpec.name",
           "ServiceSpec.leftOut",
           "ContainerSpec.image",
+          "ContainerSpec.platform",
           "ContainerSpec.stopSignal",
           "ContainerSpec.hiddenEnv",
           "ContainerSpec.envOrder",
