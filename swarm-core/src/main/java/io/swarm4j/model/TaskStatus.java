@@ -292,7 +292,8 @@ public record TaskStatus(
             && Objects.equals(reason, that.reason)
             && Objects.equals(container, that.container)
             && Objects.equals(health, that.health)
-            && marks.equals(that.marks));
+            && marks.equals(that.marks)
+            && endCause == that.endCause);
   }
 
   /**
