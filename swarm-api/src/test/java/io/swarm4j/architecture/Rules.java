@@ -295,12 +295,12 @@ final class Rules {
   static ArchRule onlyListedClassesAccessAllScopes() {
     return CompositeArchRule.of(
             onlyCall(
-                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|FailedStarts|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes|DataPolicies|WriterWarnings|NodeProcess",
+                "RequestReceipts|RequestLedger|NewRequest|QueueReport|ScopedAccess|AdmissionChain|QuotaReport|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|OldNodes|FailedStarts|ScenarioApplication|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes|DataPolicies|WriterWarnings|NodeProcess|SpreadNotices|CommitBatch",
                 Confinement.class,
                 "whole"))
         .and(
             onlyCall(
-                "Host|VolumesApi|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|ScenarioApplication",
+                "Host|VolumesApi|QuotaReport|Registers|ControllerHost|Draft|NetworksApi|ScenarioApplication|EndedServices",
                 Host.class,
                 "whole"))
         .and(

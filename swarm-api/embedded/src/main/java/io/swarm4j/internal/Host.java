@@ -81,7 +81,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   private final OpenOperations<Supplier<Optional<CompletionStage<?>>>> beforeClose =
       new OpenOperations<>();
   private final Ending ending = new Ending();
-  private final FirstFailures firstFailures = new FirstFailures(this);
+  private final FirstFailures firstFailures;
   private final Host whole;
   private final String scope;
   private final @Nullable ScopeId scopeId;
@@ -128,6 +128,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
             options.access(),
             options.audit());
     this.watches = new Watches(state, watchLoop, waiting, taskAccess);
+    this.firstFailures = new FirstFailures(watches, state::known);
     this.chain = new AdmissionChain(options, network, watchLoop);
     this.backlog = new Backlog(Heap.of(options.time()), state::isLeading);
     this.commitOrder = new CommitOrder(watchLoop, taskAccess.results());
@@ -147,6 +148,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
     this.network = id == null ? whole.network : new ScopedAccess.ToNetwork(whole.network, state);
     this.taskAccess = new TaskAccess(whole.taskAccess, state);
     this.watches = new Watches(whole.watches, state);
+    this.firstFailures = whole.firstFailures;
     this.chain = whole.chain;
     this.backlog = whole.backlog;
     this.commitOrder = whole.commitOrder;
@@ -467,7 +469,7 @@ public final class Host implements AutoCloseable, NodeAccess.Facade, OptimisticU
   }
 
   public FirstFailures firstFailures() {
-    return whole.firstFailures;
+    return firstFailures;
   }
 
   /** Returns the signal that the whole swarm has been closed or detached. */

@@ -1,5 +1,6 @@
 package io.swarm4j.model.internal;
 
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
@@ -109,6 +110,14 @@ public final class TaskEnds {
         && status.reason() instanceof Reason.NodeLost
         && (status.marks().contains(Mark.STARTED_AGAIN)
             || FormerTexts.isStartedAgain(status.err()));
+  }
+
+  /** Returns the status of an ended task that gives up its result, so that its slot is refilled. */
+  public static TaskStatus withoutResult(TaskStatus ended, NodeId node, String why) {
+    TaskState state = ended.state() == TaskState.COMPLETE ? TaskState.SHUTDOWN : ended.state();
+    return marked(
+        ended.withState(state).because(new Reason.NodeLost(node, why), ended.err()),
+        Mark.STARTED_AGAIN);
   }
 
   /** Returns a copy of the status with one more mark. */

@@ -5,14 +5,12 @@ import io.swarm4j.internal.ApplicationEngine.Survey;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.EndCause;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.ImageSupport;
@@ -80,12 +78,7 @@ final class EndedServices {
     for (Task last : lastOfEndedSlots(tx, service)) {
       NodeId node = last.nodeId();
       if (node != null && chosen.test(last) && !hasDoneItsWork(tx, service, last)) {
-        TaskStatus status = last.status();
-        TaskStatus amended =
-            status
-                .withState(last.state() == TaskState.COMPLETE ? TaskState.SHUTDOWN : last.state())
-                .because(new Reason.NodeLost(node, STARTED), status.err());
-        tx.put(last.withStatus(TaskEnds.marked(amended, TaskStatus.Mark.STARTED_AGAIN)));
+        tx.put(last.withStatus(TaskEnds.withoutResult(last.status(), node, STARTED)));
       }
     }
   }

@@ -1,6 +1,5 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.internal.Host;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +33,8 @@ public final class FirstFailures {
   private static final int LINES_PER_PERIOD = 10;
   private static final Duration PERIOD = Duration.ofMinutes(1);
 
-  private final Host whole;
+  private final Watches watches;
+  private final Supplier<View> views;
 
   /** The latest spec version of each service whose failure has been logged. */
   private final Map<ServiceId, Long> logged = new HashMap<>();
@@ -41,30 +42,30 @@ public final class FirstFailures {
   private @Nullable MonotonicTime periodEnd;
   private int failuresInPeriod;
 
-  public FirstFailures(Host whole) {
-    this.whole = whole;
+  /** Creates the log of a swarm, from the watches and the views of all its scopes. */
+  public FirstFailures(Watches watches, Supplier<View> views) {
+    this.watches = watches;
+    this.views = views;
   }
 
   /** Logs the failures of all services from now on, until the result is closed. */
   public AutoCloseable followAll() {
-    return whole
-        .watches()
-        .watch(
-            whole.known().revision(),
-            FirstFailures::isFailure,
-            new ChangeFeed.Listener() {
-              @Override
-              public void changed(Commit commit, List<Change> changes) {
-                note(commit.after(), changes);
-              }
+    return watches.watch(
+        views.get().revision(),
+        FirstFailures::isFailure,
+        new ChangeFeed.Listener() {
+          @Override
+          public void changed(Commit commit, List<Change> changes) {
+            note(commit.after(), changes);
+          }
 
-              @Override
-              public void lost(long revision) {
-                if (!whole.watches().isClosed()) {
-                  var unused = followAll(); // The new watch ends with the watch loop.
-                }
-              }
-            });
+          @Override
+          public void lost(long revision) {
+            if (!watches.isClosed()) {
+              var unused = followAll(); // The new watch ends with the watch loop.
+            }
+          }
+        });
   }
 
   private static boolean isFailure(Change change) {
@@ -100,11 +101,11 @@ public final class FirstFailures {
 
   /** Counts a failure, and checks whether the current period may have another line. */
   private boolean hasRoom() {
-    MonotonicTime now = MonotonicTime.now(whole.watches().loop());
+    MonotonicTime now = MonotonicTime.now(watches.loop());
     if (periodEnd == null || now.isAfter(periodEnd)) {
       periodEnd = now.plus(PERIOD);
       failuresInPeriod = 0;
-      View view = whole.known();
+      View view = views.get();
       logged.keySet().removeIf(id -> view.service(id) == null);
     }
     if (++failuresInPeriod == LINES_PER_PERIOD + 1) {

@@ -44,9 +44,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -202,19 +203,21 @@ public final class KernelPlaneSession {
       List<String> unserved =
           node.thenCompose(made -> RestartSupport.of(made).handOverNames())
               .toCompletableFuture()
-              .orTimeout(HANDOVER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-              .join();
+              .get(HANDOVER_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
       if (!unserved.isEmpty()) {
         LOG.warn(
             "the tasks {} resolve no names until this node returns, because no other node can answer"
                 + " for their networks; run a task of each of those networks on another node",
             unserved);
       }
-    } catch (CompletionException failure) {
+    } catch (ExecutionException | TimeoutException | InterruptedException failure) {
+      if (failure instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
       LOG.warn(
           "this node's containers may resolve no names until it returns, because their queries could"
               + " not be redirected to another node",
-          failure.getCause());
+          failure);
     }
   }
 

@@ -18,8 +18,8 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.FenceLabels;
 import io.swarm4j.store.View;
+import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.Callbacks;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,6 +35,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,9 +176,10 @@ public final class UnnamedVolumes {
   }
 
   private static String randomName() {
-    byte[] bytes = new byte[NAME_BYTES];
-    new SecureRandom().nextBytes(bytes);
-    return HexFormat.of().formatHex(bytes);
+    return LongStream.generate(Chance.secure()::nextLong)
+        .limit(NAME_BYTES / Long.BYTES)
+        .mapToObj(HexFormat.of()::toHexDigits)
+        .collect(Collectors.joining());
   }
 
   /** Returns the mounts of a task, in which the planned volumes replace the unnamed ones. */
