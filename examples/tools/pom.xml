@@ -63,6 +63,12 @@
       <artifactId>value-annotations</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- container-faults runs a released version of Swarm4J, whose Netty is not shaded. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>
