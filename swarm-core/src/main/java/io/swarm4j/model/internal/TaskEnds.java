@@ -112,7 +112,7 @@ public final class TaskEnds {
             || FormerTexts.isStartedAgain(status.err()));
   }
 
-  /** Returns the status of an ended task that gives up its result, so that its slot is refilled. */
+  /** Returns an ended task's status without its result, so that the orchestrator replaces it. */
   public static TaskStatus withoutResult(TaskStatus ended, NodeId node, String why) {
     TaskState state = ended.state() == TaskState.COMPLETE ? TaskState.SHUTDOWN : ended.state();
     return marked(

@@ -154,7 +154,7 @@ public final class WriterGate {
                         + " when that task has ended"));
   }
 
-  /** The leader names the former writers of other services, but not those of a Compose project. */
+  /** Checks whether this gate must await removed writers. For other services, the leader does. */
   private static boolean awaitsRemovedServices(VolumeWriter writer) {
     return ComposeProject.includes(writer.task().service()) && !writer.sharing().declared();
   }
