@@ -46,7 +46,13 @@ final class VolumeGate {
   private boolean checksExistence;
   private boolean containerChecks;
   private boolean asking;
+
+  /** Whether the latest question to the runtime is open or has failed. */
+  private boolean unanswered;
+
+  /** Whether a question has stayed unanswered until a poll. */
   private boolean overdue;
+
   private boolean reported;
 
   VolumeGate(Agent agent, Loop loop, TaskRun run) {
@@ -118,7 +124,7 @@ final class VolumeGate {
           loop.schedule(
               POLL,
               () -> {
-                overdue = true;
+                overdue = unanswered;
                 local.clear();
                 check();
               });
@@ -177,8 +183,8 @@ final class VolumeGate {
       return true;
     }
     if (listedAt == null || listedAt.plus(FRESH).isBefore(MonotonicTime.now(loop))) {
-      boolean unanswered = overdue && (asking || listedAt == null);
-      if (unanswered && !needs.required() && !ledger().isRequired(volume)) {
+      boolean silent = overdue && (asking || listedAt == null);
+      if (silent && !needs.required() && !ledger().isRequired(volume)) {
         return true;
       }
       ask(
@@ -191,7 +197,7 @@ final class VolumeGate {
                         listedAt = answered ? MonotonicTime.now(loop) : null;
                         return answered;
                       }));
-      return unanswered
+      return silent
           && waitFor(
               need,
               "volume "
@@ -228,12 +234,14 @@ final class VolumeGate {
   private void ask(Supplier<CompletionStage<Boolean>> question) {
     if (!asking) {
       asking = true;
+      unanswered = true;
       question
           .get()
           .whenCompleteAsync(
               (answered, failure) -> {
                 asking = false;
                 if (failure == null && answered) {
+                  unanswered = false;
                   overdue = false;
                   check();
                 }

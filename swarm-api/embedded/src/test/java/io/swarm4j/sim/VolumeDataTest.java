@@ -23,6 +23,7 @@ import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,23 @@ class VolumeDataTest extends VolumeFixture {
     assertThat(doctor()).isEmpty();
     assertThat(acme.services().explain("db").toString().contains("without its data"))
         .isEqualTo(remedy.equals("prefers"));
+  }
+
+  @Test
+  void aTaskThatHasWaitedForItsPredecessorStillReportsAMissingVolume() {
+    createOn("w1", preferring(DB).withVolume("log", "/log"));
+    acme.services().remove("db");
+    settle();
+    acme.services().create(preferring(DB));
+    settle();
+    disk("w1").keySet().retainAll(Set.of(data));
+
+    acme.services().remove("db");
+    acme.services().create(preferring(DB).withVolume("log", "/log"));
+    settle();
+
+    assertThat(hosts("db")).containsExactly("w1");
+    assertThat(acme.services().explain("db").toString()).contains("without its data", "volume log");
   }
 
   @Test
