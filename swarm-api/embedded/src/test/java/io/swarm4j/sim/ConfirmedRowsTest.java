@@ -85,6 +85,8 @@ class ConfirmedRowsTest {
   /** Replays seeds that once revealed a bug. */
   @ParameterizedTest(name = "{0}, seed {1}: {2}")
   @CsvSource({
+    "OPERATIONS, 73004642, a reader's claim hid the data that a slot had left before its node reported it",
+    "OPERATIONS, 73009380, a task that had waited for its predecessor did not check its volumes",
     "RESTORES, 808, a withdrawn task started again beside its container",
     "RESTORES, 825, the late report of a task's end removed the doubt about an outdated copy",
     "RESTORES, 1263, a second restore took a newer copy for a diverged one",

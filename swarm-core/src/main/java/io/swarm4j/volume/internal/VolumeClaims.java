@@ -397,7 +397,7 @@ public final class VolumeClaims {
    */
   private static CopyFacts renewed(Transaction tx, CopyFacts former, VolumeName name) {
     Map<String, CopyFacts.Use> left = new TreeMap<>();
-    if (name.follows() && former.presence() == CopyFacts.Presence.PRESENT) {
+    if (name.follows() && !former.isLost()) {
       left.putAll(former.users());
       left.values().removeIf(use -> !use.writes());
       left.keySet().removeIf(name.spec().name()::equalsIgnoreCase);
