@@ -209,7 +209,7 @@ final class ConfirmedRows {
     return open ? List.of() : rowsOf(access.volume, expectedSlot(access));
   }
 
-  private int expectedSlot(Access access) {
+  int expectedSlot(Access access) {
     SortedSet<Integer> slots = lastSlots.get(access.volume);
     return !access.follows() || slots == null || slots.contains(access.slot)
         ? access.slot
@@ -249,7 +249,9 @@ final class ConfirmedRows {
       if (access.job && access.writable && lacking.isEmpty()) {
         ownedByJobs.add(new Use(access, machine));
       }
-      boolean overlooked = lacking.stream().allMatch(row -> limits.mayOverlook(row, machine));
+      boolean overlooked =
+          lacking.stream()
+              .allMatch(row -> limits.mayOverlook(row, task.task(), new Use(access, machine)));
       if (!lacking.isEmpty()
           && !overlooked
           && !isOwnedByJob(access, machine)
@@ -455,6 +457,10 @@ final class ConfirmedRows {
               && access.writable
               && expected(access).stream().allMatch(row -> row.machine.equals(machine))) {
             ownedByJobs.add(new Use(access, machine));
+          }
+          if (!access.follows() && expected(access).isEmpty()) {
+            // A user has given up the slot's newer rows, so the slot returns to this copy.
+            abandoned.removeIf(row -> row.copy().equals(new Copy(access.volume, machine)));
           }
         }
       }

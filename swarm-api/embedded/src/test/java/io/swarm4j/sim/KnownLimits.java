@@ -63,6 +63,9 @@ final class KnownLimits {
   /** The tasks that had their node, but had yet to start, when a writer's slots changed. */
   private final Set<TaskId> placedForOtherSlots = new HashSet<>();
 
+  /** The machines that were late when each task was assigned to its node. */
+  private final Map<TaskId, Set<String>> lateAtAssignment = new HashMap<>();
+
   KnownLimits(ConfirmedRows rows, SimulatedCluster cluster) {
     this.rows = rows;
     lateNodes = new LateNodes(cluster);
@@ -71,10 +74,13 @@ final class KnownLimits {
 
   private void committed(Commit commit) {
     for (Change change : commit.changes()) {
-      if (change.after() instanceof Task task
-          && task.holdsNode()
-          && !task.state().isBefore(TaskState.ASSIGNED)
-          && !rows.requires(task)) {
+      if (!(change.after() instanceof Task task)
+          || !task.holdsNode()
+          || task.state().isBefore(TaskState.ASSIGNED)) {
+        continue;
+      }
+      lateAtAssignment.computeIfAbsent(task.id(), any -> lateNodes.machines());
+      if (!rows.requires(task)) {
         String machine = rows.sim.cluster().machineOf(task.nodeId());
         rows.accesses(task, commit.after().specOf(task)).stream()
             .map(access -> new Copy(access.volume(), machine))
@@ -179,13 +185,17 @@ final class KnownLimits {
    * or if one has missed a restore and the copies are those of different services. The doctor must
    * name the row's copy once its machine has registered.
    */
-  boolean mayOverlook(Row row, String machine) {
+  boolean mayOverlook(Row row, TaskId task, Use use) {
+    String machine = use.machine();
     String writer = latestWriters.get(Slot.of(row));
     boolean separate =
         (lateNodes.hasBeenLate(machine) || lateNodes.hasBeenLate(row.machine()))
-            && writersOf(new Copy(row.volume(), machine)).stream()
-                .anyMatch(service -> !service.equals(writer));
+            && writersOf(use.copy()).stream().anyMatch(service -> !service.equals(writer));
+    boolean assignedFirst =
+        lateAtAssignment.getOrDefault(task, Set.of()).contains(row.machine())
+            && !writersOf(row.copy()).contains(use.access().service());
     return separate
+        || assignedFirst
         || Stream.of(machine, row.machine()).anyMatch(lateNodes::hasMissedTwoRestores)
         || lateNodes.mayOverlook(row, machine);
   }
@@ -254,8 +264,14 @@ final class KnownLimits {
     return haveWaited.contains(task)
         || placedForOtherSlots.contains(task)
         || hasRival(home)
+        || (hasCopyOfJob(home) && !rows.isWritten(access.volume(), rows.expectedSlot(access)))
         || isAnyLate()
         || (access.job() && access.writable() && lateNodes.hasRestored());
+  }
+
+  /** Checks whether a job has written to another copy of a volume than the given one. */
+  private boolean hasCopyOfJob(Copy copy) {
+    return writtenCopies(copy.volume()).anyMatch(other -> !other.equals(copy) && isOfJob(other));
   }
 
   /**

@@ -118,6 +118,11 @@ final class LateNodes {
         && node.meta().version() > restoredRevision;
   }
 
+  /** Returns the machines that are late now. */
+  Set<String> machines() {
+    return Set.copyOf(late.keySet());
+  }
+
   boolean hasRestored() {
     return restoredRevision > 0;
   }
