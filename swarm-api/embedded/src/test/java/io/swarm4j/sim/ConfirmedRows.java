@@ -258,6 +258,9 @@ final class ConfirmedRows {
           && !(access.follows() && awaitsWriter(access.volume, machine))) {
         startedWithout(task, access, machine, what);
       }
+      if (access.job && access.writable && isUsedByWriter(new Copy(access.volume, machine))) {
+        ownedByJobs.add(new Use(access, machine));
+      }
       if (!access.follows()) {
         boolean requires = requires(task.context().task());
         abandoned.removeIf(row -> row.volume.equals(access.volume) && row.machine.equals(machine));
@@ -298,6 +301,11 @@ final class ConfirmedRows {
         found(Flaw.SECOND_WRITER, what);
       }
     }
+  }
+
+  /** Checks whether a slot of a service keeps its rows in a copy, even if that slot is removed. */
+  private boolean isUsedByWriter(Copy copy) {
+    return uses.stream().anyMatch(use -> !use.access.follows() && use.copy().equals(copy));
   }
 
   /** Checks whether a task now writes the rows of a slot. */

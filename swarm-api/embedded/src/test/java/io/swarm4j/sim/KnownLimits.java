@@ -298,6 +298,7 @@ final class KnownLimits {
     boolean onlyOfJob = isOfJob(here) && writersOf(here).size() == 1;
     return rows.lost.contains(row.copy())
         || lateNodes.hasBeenLate(row.machine())
+        || (lateNodes.hasBeenLate(machine) && !writersOf(here).isEmpty())
         || hasRival(row.copy())
         || onlyOfJob
         || isWriterGone(row);
