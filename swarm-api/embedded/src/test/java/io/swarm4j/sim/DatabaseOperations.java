@@ -195,7 +195,10 @@ final class DatabaseOperations implements AutoCloseable {
       case 15 -> whileAsleep(this::giveUp);
       case 16 -> restore();
       case 18, 19 -> partition(node);
-      default -> cluster.deposeLeader();
+      default -> {
+        rows.limits.lateNodes.leaderDeposed();
+        cluster.deposeLeader();
+      }
     }
     if (number == 0 || chance.withProbability(0.1)) {
       backup = cluster.view();

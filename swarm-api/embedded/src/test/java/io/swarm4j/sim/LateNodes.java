@@ -40,7 +40,7 @@ final class LateNodes {
   private final Set<String> everLate = new HashSet<>();
   private final Set<String> missedTwice = new HashSet<>();
   private long restoredRevision;
-  private Duration restoredAt = Duration.ZERO;
+  private Duration awaitedSince = Duration.ZERO;
   private Set<Home> inBackup = Set.of();
 
   /** The homes of the backup that have had their slot's rows ever since. */
@@ -72,10 +72,17 @@ final class LateNodes {
     unregistered.stream().filter(late::containsKey).forEach(missedTwice::add);
     unregistered.addAll(cluster.machines());
     restoredRevision = cluster.view().revision();
-    restoredAt = cluster.time().elapsed();
+    awaitedSince = cluster.time().elapsed();
     superseded.clear();
     restored.clear();
     restored.addAll(inBackup);
+  }
+
+  /** Records that the leader was deposed. Its successor gives the late machines their full time. */
+  void leaderDeposed() {
+    if (areAwaited()) {
+      awaitedSince = cluster.time().elapsed();
+    }
   }
 
   void givenUp(Copy copy) {
@@ -142,7 +149,7 @@ final class LateNodes {
 
   /** Checks whether the swarm may still wait for a late machine. */
   boolean areAwaited() {
-    return !late.isEmpty() && cluster.time().elapsed().minus(restoredAt).compareTo(AWAITED) < 0;
+    return !late.isEmpty() && cluster.time().elapsed().minus(awaitedSince).compareTo(AWAITED) < 0;
   }
 
   /** Checks whether only a late machine knows where a row is. */
