@@ -154,7 +154,7 @@ public final class WriterGate {
                         + " when that task has ended"));
   }
 
-  /** Checks whether this gate must await removed writers. For other services, the leader does. */
+  /** Checks whether this gate awaits removed writers, which the leader does outside Compose. */
   private static boolean awaitsRemovedServices(VolumeWriter writer) {
     return ComposeProject.includes(writer.task().service()) && !writer.sharing().declared();
   }
