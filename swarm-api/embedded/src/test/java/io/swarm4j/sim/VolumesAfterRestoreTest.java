@@ -11,6 +11,7 @@ import io.swarm4j.store.internal.OtherGroupCalls;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that tasks find their data although the restored state is behind what the nodes know. */
@@ -116,6 +117,33 @@ class VolumesAfterRestoreTest extends VolumeFixture {
 
     assertThat(hosts("db")).containsExactly("w1");
     assertNotice(Notice.Kind.DATA_LEFT_BEHIND, "db", "volume data on node w2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"w1, false", "w1, true", "w2, false", "w2, true"})
+  void aCopyThatAJobHasCreatedAgainIsNotTakenForTheData(String registersLast, boolean jobInBackup) {
+    createOn("w1", DB);
+    acme.services().create(preferring(JOB));
+    if (jobInBackup) {
+      runJob();
+    }
+    View backup = cluster.view();
+    scale(0);
+    acme.volumes().delete("data@w1");
+    set("m1", Node.Availability.PAUSE);
+    set("w1", Node.Availability.PAUSE);
+    scale(1);
+    set("w2", Node.Availability.PAUSE);
+    set("w1", Node.Availability.ACTIVE);
+    assertThat(runJob()).containsExactly("w1");
+
+    cluster.powerOff(registersLast, false);
+    cluster.power().restore(backup);
+    sim.pass(Duration.ofSeconds(8));
+    cluster.powerOn(registersLast);
+    settle();
+
+    assertThat(hosts("db")).containsExactly("w2");
   }
 
   private static boolean isReady(View view, String hostname) {

@@ -189,10 +189,11 @@ public final class VolumeRecovery {
       doubts.putAll(stored.divergences()); // The manifest is older than these doubts.
     }
     doubts.putAll(entry.facts().doubts());
-    // A service has left the copy, although a removed service or a job may have kept the slot
-    // number.
+    // A service has left the copy, or the copy was created again without it. A removed service or
+    // a job may still have the slot number there.
     ClaimLookup.ofServices(tx, here).stream()
-        .filter(claim -> isOlder(stored, revision) && entry.facts().useBy(claim) != null)
+        .filter(claim -> isOlder(stored, revision))
+        .filter(claim -> since > stored.since() || entry.facts().useBy(claim) != null)
         .filter(claim -> !includes(entry.claims(), claim) && !isShared(tx.in(scope), entry, claim))
         .forEach(claim -> doubts.putIfAbsent(VolumeCopies.number(claim.slot()), Doubt.OUTDATED));
     CopyFacts facts = entry.facts().withRecovered(revision).withUsers(users).withDoubts(doubts);
