@@ -349,7 +349,7 @@ final class ConfirmedRows {
         && isBound(task, access)
         && !limits.mayStayApart(task.task(), new Copy(access.volume, machine))) {
       found(Flaw.BACKUP_WITHOUT_DATA, what);
-    } else if (couldHaveJoinedItsRows(task, access)) {
+    } else if (couldHaveJoinedItsRows(task, access, machine)) {
       found(Flaw.NEEDLESSLY_APART, what);
     } else if (isBound(task, access)
         && !limits.mayNotReport(
@@ -375,12 +375,13 @@ final class ConfirmedRows {
    * Checks whether the machine with a follower's rows has been available for a while, and no other
    * volume ties the follower to another machine.
    */
-  private boolean couldHaveJoinedItsRows(SimulatedContainer task, Access access) {
+  private boolean couldHaveJoinedItsRows(SimulatedContainer task, Access access, String machine) {
     String home = expected(access).get(0).machine;
     Duration unavailable = lastUnavailable.getOrDefault(home, Duration.ZERO);
     return isAvailable(home)
         && ownedByJobs.stream().noneMatch(use -> use.access.equals(access))
-        && !limits.mayNotFollow(task.task(), access, new Copy(access.volume, home))
+        && !limits.mayNotFollow(
+            task.task(), new Use(access, machine), new Copy(access.volume, home))
         && !lost.contains(new Copy(access.volume, home))
         && sim.elapsed().minus(unavailable).toSeconds() > 30
         && expected(access).stream().allMatch(this::exists)

@@ -13,6 +13,7 @@ import io.swarm4j.store.Commit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,10 +34,13 @@ final class KnownLimits {
   final LateNodes lateNodes;
   private final ConfirmedRows rows;
 
-  /** Each use that a copy has had since a user last gave it up. A restore can undo a release. */
-  private final Set<Use> formerUses = new HashSet<>();
+  /**
+   * Each use that a copy has had since a user last gave it up, oldest first. A restore can undo a
+   * release.
+   */
+  private final Set<Use> formerUses = new LinkedHashSet<>();
 
-  private final Set<Use> givenUpUses = new HashSet<>();
+  private final Set<Use> givenUpUses = new LinkedHashSet<>();
 
   /** The services and jobs that have ever been assigned each copy for writing. */
   private final Map<Copy, Set<String>> writers = new HashMap<>();
@@ -260,13 +264,21 @@ final class KnownLimits {
   /**
    * Checks whether the swarm may have placed a follower without regard to the copy with its rows.
    */
-  boolean mayNotFollow(TaskId task, Access access, Copy home) {
+  boolean mayNotFollow(TaskId task, Use use, Copy home) {
+    Access access = use.access();
     return haveWaited.contains(task)
         || placedForOtherSlots.contains(task)
         || hasRival(home)
         || (hasCopyOfJob(home) && !rows.isWritten(access.volume(), rows.expectedSlot(access)))
         || isAnyLate()
-        || (access.job() && access.writable() && lateNodes.hasRestored());
+        || (access.job() && access.writable() && (lateNodes.hasRestored() || isOlder(use, home)));
+  }
+
+  /** Checks whether a use began before anything was written to another copy. */
+  private boolean isOlder(Use use, Copy other) {
+    return formerUses.stream()
+        .takeWhile(former -> !(former.access().writable() && former.copy().equals(other)))
+        .anyMatch(use::equals);
   }
 
   /** Checks whether a job has written to another copy of a volume than the given one. */
