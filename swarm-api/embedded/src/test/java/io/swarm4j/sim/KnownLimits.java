@@ -292,7 +292,7 @@ final class KnownLimits {
    */
   private boolean hasRival(Copy copy) {
     Set<String> own = writersOf(copy);
-    return diverged.stream().anyMatch(other -> other.volume().equals(copy.volume()))
+    return hasDiverged(copy.volume())
         || writtenCopies(copy.volume())
             .filter(other -> !other.equals(copy))
             .map(this::writersOf)
@@ -343,11 +343,17 @@ final class KnownLimits {
   }
 
   /**
-   * Checks whether several copies have been written, and one of their machines missed a restore.
+   * Checks whether several copies have been written, and either one of their machines missed a
+   * restore or a writer started without its rows before the nodes had registered.
    */
   boolean mayHaveDiverged(Access access) {
     List<String> machines = writtenCopies(access.volume()).map(Copy::machine).toList();
-    return machines.size() > 1 && machines.stream().anyMatch(lateNodes::hasBeenLate);
+    return hasDiverged(access.volume())
+        || (machines.size() > 1 && machines.stream().anyMatch(lateNodes::hasBeenLate));
+  }
+
+  private boolean hasDiverged(String volume) {
+    return diverged.stream().anyMatch(copy -> copy.volume().equals(volume));
   }
 
   /**

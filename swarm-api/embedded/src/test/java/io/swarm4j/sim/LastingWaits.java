@@ -44,7 +44,7 @@ final class LastingWaits {
      * A restore has lost the decision about a volume, so the swarm cannot tell the current copy.
      */
     DECISION_LOST_IN_RESTORE,
-    /** Several copies have been written, and a machine with one of them has missed a restore. */
+    /** Several copies have been written, and a restored swarm had yet to learn of one of them. */
     DIVERGED_COPIES,
     /**
      * The task has no rows, but its slot number has used a written copy that nobody has given up.
