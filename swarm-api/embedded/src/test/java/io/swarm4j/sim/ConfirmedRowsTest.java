@@ -88,6 +88,7 @@ class ConfirmedRowsTest {
     "OPERATIONS, 73004642, a reader's claim hid the data that a slot had left before its node reported it",
     "OPERATIONS, 73009380, a task that had waited for its predecessor did not check its volumes",
     "RESTORES_WITH_NEIGHBORS, 76000078, a restore took the copy that a job had created again for the database's",
+    "RESTORES_WITH_NEIGHBORS, 77001976, a restore let a job outdate the data of a removed service",
     "RESTORES, 808, a withdrawn task started again beside its container",
     "RESTORES, 825, the late report of a task's end removed the doubt about an outdated copy",
     "RESTORES, 1263, a second restore took a newer copy for a diverged one",

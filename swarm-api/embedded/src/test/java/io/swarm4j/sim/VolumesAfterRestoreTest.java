@@ -146,6 +146,35 @@ class VolumesAfterRestoreTest extends VolumeFixture {
     assertThat(hosts("db")).containsExactly("w2");
   }
 
+  @ParameterizedTest
+  @CsvSource({"w1, false", "w1, true", "w2, false", "w2, true"})
+  void aJobThatHasMovedDoesNotOutdateTheDataOfARemovedService(String registersLast, boolean off) {
+    createOn("w1", DB);
+    acme.services().create(preferring(JOB));
+    runJob();
+    createOn("w1", READER);
+    acme.services().remove("db");
+    scale("reader", 0);
+    View backup = cluster.view();
+    set("m1", Node.Availability.PAUSE);
+    set("w1", Node.Availability.DRAIN);
+    if (off) {
+      cluster.powerOff("w1", false);
+    }
+    assertThat(runJob()).containsExactly("w2");
+    cluster.powerOn("w1");
+
+    cluster.powerOff(registersLast, false);
+    cluster.power().restore(backup);
+    sim.pass(Duration.ofSeconds(8));
+    cluster.powerOn(registersLast);
+    settle();
+    scale("reader", 1);
+
+    assertThat(doctor()).doesNotContain("outdated");
+    assertThat(hosts("reader")).containsExactly("w1");
+  }
+
   private static boolean isReady(View view, String hostname) {
     return view.nodes().stream()
         .anyMatch(

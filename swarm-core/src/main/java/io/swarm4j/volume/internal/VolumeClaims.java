@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -430,35 +431,37 @@ public final class VolumeClaims {
     if (!doubtful || required) {
       return;
     }
-    int slot = VolumeCopies.number(task.slot());
+    Claim claim = Objects.requireNonNull(ClaimLookup.claim(here, name));
     List<Volume> shared = ClaimLookup.shared(tx, name, false);
-    if (name.spec().mode().isJob()
-        && shared.stream()
-            .anyMatch(copy -> !inSlot(ClaimLookup.ofServices(tx, copy), slot).isEmpty())) {
-      return; // A job only follows the service that writes, and does not decide about its data.
+    if (shared.stream().allMatch(copy -> decidesAbout(tx, copy, claim))) {
+      VolumeCopies.doubt(tx, here, VolumeCopies.number(claim.slot()), null);
+      shared.stream()
+          .filter(other -> !other.id().equals(here.id()))
+          .forEach(other -> outdate(tx, other, claim));
     }
-    VolumeCopies.doubt(tx, here, slot, null);
-    shared.stream()
-        .filter(other -> !other.id().equals(here.id()))
-        .forEach(other -> outdate(tx, other, slot));
   }
 
-  /**
-   * Marks a slot's data in a copy as outdated, unless an existing service keeps it there. Jobs
-   * count only if no other service has written there.
-   */
-  static void outdate(Transaction tx, Volume copy, int slot) {
-    List<Claim> writers = inSlot(ClaimLookup.ofServices(tx, copy), slot);
-    if ((writers.isEmpty() ? inSlot(copy.claims(), slot) : writers)
-        .stream()
+  /** Checks whether a claim can outdate a copy. A job does not decide about a service's data. */
+  private static boolean decidesAbout(State state, Volume copy, Claim claim) {
+    return !ClaimLookup.isOfJob(state, copy, claim)
+        || inSlot(ClaimLookup.ofServices(state, copy), claim).findAny().isEmpty();
+  }
+
+  /** Outdates a copy for a writer that is now elsewhere, unless an existing service keeps it. */
+  static void outdate(Transaction tx, Volume copy, Claim moved) {
+    List<Claim> writers = inSlot(ClaimLookup.ofServices(tx, copy), moved).toList();
+    // Jobs keep a copy only if no other service has written there.
+    if (decidesAbout(tx, copy, moved)
+        && (writers.isEmpty() ? inSlot(copy.claims(), moved) : writers.stream())
             .filter(VolumeCopies.of(tx, copy)::isWriter)
             .allMatch(claim -> tx.in(copy.scope()).serviceNamed(claim.service()) == null)) {
-      VolumeCopies.update(tx, copy, facts -> facts.outdated(slot));
+      VolumeCopies.update(tx, copy, facts -> facts.outdated(VolumeCopies.number(moved.slot())));
     }
   }
 
-  private static List<Claim> inSlot(List<Claim> claims, int slot) {
-    return claims.stream().filter(claim -> VolumeCopies.number(claim.slot()) == slot).toList();
+  private static Stream<Claim> inSlot(List<Claim> claims, Claim other) {
+    int slot = VolumeCopies.number(other.slot());
+    return claims.stream().filter(claim -> VolumeCopies.number(claim.slot()) == slot);
   }
 
   /**

@@ -208,7 +208,7 @@ public final class VolumeRecovery {
     Volume recovered =
         recorded && claims.equals(here.claims()) ? here : tx.put(here.withClaims(claims));
     VolumeCopies.update(tx, recovered, former -> facts);
-    VolumeCopies.writers(lost, facts).forEach(slot -> VolumeClaims.outdate(tx, recovered, slot));
+    lost.stream().filter(facts::isWriter).forEach(its -> VolumeClaims.outdate(tx, recovered, its));
     diverged.forEach(slot -> VolumeCopies.doubt(tx, recovered, slot, Doubt.DIVERGED));
     VolumeCopies.followPolicies(tx, List.of(recovered));
   }
@@ -266,7 +266,7 @@ public final class VolumeRecovery {
           tx, rival, rival.claims().stream().filter(other -> !isSame(claim, other)).toList());
       Volume left = tx.volume(rival.id());
       if (left != null && mine.isWriter(claim)) {
-        VolumeClaims.outdate(tx, left, slot);
+        VolumeClaims.outdate(tx, left, claim);
       }
     }
     return true;
