@@ -13,10 +13,12 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.VolumeIndex;
 import io.swarm4j.volume.internal.DataPolicies;
 import io.swarm4j.volume.internal.FollowedData;
@@ -26,7 +28,6 @@ import io.swarm4j.volume.internal.LastSlots;
 import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.SingleWriters;
 import io.swarm4j.volume.internal.StopgapSlots;
-import io.swarm4j.volume.internal.TaskGrants;
 import io.swarm4j.volume.internal.UnrecordedVolumes;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeClaims;
@@ -144,20 +145,20 @@ final class VolumeKeeper implements Reconciler {
         if (before.featureLevel() < VolumeCatalog.LEVEL && VolumeCatalog.isStored(tx)) {
           VolumeClaims.adopt(tx);
         }
-        if (TaskGrants.beginsToStore(change)) {
+        if (LevelRaise.reaches(change, FormerTexts.TYPED_LEVEL)) {
           for (Service service : SingleWriters.services(tx)) {
             tx.slotsOf(service.id())
                 .forEach(slot -> VolumeClaims.adoptLabelled(tx, service.id(), slot));
           }
           homesChanged = true;
         }
-        if (VolumeCopies.beginsToTrack(change)) {
+        if (LevelRaise.reaches(change, VolumeCopies.LEVEL)) {
           for (Service service : SingleWriters.services(tx)) {
             tx.slotsOf(service.id())
                 .forEach(slot -> VolumeClaims.follow(tx, service.id(), slot, null));
           }
         }
-        if (VolumeCopies.beginsToTrack(change)
+        if (LevelRaise.reaches(change, VolumeCopies.LEVEL)
             || !Objects.equals(before.spec().scopePolicy(), tx.cluster().spec().scopePolicy())) {
           VolumeCopies.followPolicies(tx, tx.volumes());
           homesChanged = true;

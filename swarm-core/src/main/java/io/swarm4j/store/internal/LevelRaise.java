@@ -4,6 +4,7 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node;
+import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.util.Collection;
 import java.util.List;
@@ -39,6 +40,14 @@ public final class LevelRaise {
       requireSupport(tx.nodes(), level, refusal);
       tx.put(raised(tx.cluster(), level, operation));
     }
+  }
+
+  /** Checks whether a change has raised the swarm from below a level to at least that level. */
+  public static boolean reaches(Change change, int level) {
+    return change.before() instanceof Cluster before
+        && change.after() instanceof Cluster after
+        && before.featureLevel() < level
+        && after.featureLevel() >= level;
   }
 
   private static void requireSupport(Collection<Node> nodes, int level, String refusal) {

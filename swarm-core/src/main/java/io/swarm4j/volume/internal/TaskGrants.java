@@ -1,6 +1,5 @@
 package io.swarm4j.volume.internal;
 
-import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
@@ -11,6 +10,7 @@ import io.swarm4j.model.internal.FormerTexts;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.RecordFormat;
 import io.swarm4j.store.internal.RecordKind;
 import java.time.Duration;
@@ -65,14 +65,6 @@ public final class TaskGrants {
   /** Checks whether the swarm's feature level allows typed states of storage and fences. */
   public static boolean areStored(State state) {
     return RECORDS.isAvailable(state);
-  }
-
-  /** Checks whether a change has raised the swarm to the level at which typed states are stored. */
-  public static boolean beginsToStore(Change change) {
-    return change.before() instanceof Cluster before
-        && change.after() instanceof Cluster after
-        && before.featureLevel() < FormerTexts.TYPED_LEVEL
-        && after.featureLevel() >= FormerTexts.TYPED_LEVEL;
   }
 
   /** Checks whether the task is known not to have been ordered to run. */
@@ -164,7 +156,7 @@ public final class TaskGrants {
           tx.tasksOf(after.id()).forEach(task -> keepStopGrace(tx, task, stopGrace(before.spec())));
           any = true;
         }
-      } else if (beginsToStore(change)) {
+      } else if (LevelRaise.reaches(change, FormerTexts.TYPED_LEVEL)) {
         tx.tasks().stream()
             .filter(task -> task.holdsNode() && !task.isDesiredAlive())
             .toList()

@@ -63,8 +63,7 @@ final class UnusedCopies {
   private static String remedy(State state, Volume copy, @Nullable Volume successor) {
     String current = successor == null ? copy.name() : successor.qualifiedName();
     String operator = copy.scope().isEmpty() ? "run " : "have the operator run ";
-    if (successor != null
-        && services(state, copy).anyMatch(service -> writes(state, service, copy))) {
+    if (successor != null && isKept(state, copy)) {
       return "another slot still uses that copy, so save the files that you need, and then "
           + operator
           + VolumeNeeds.acceptCommand(copy.scope(), current, successor.hostname());
@@ -88,8 +87,7 @@ final class UnusedCopies {
                 claim ->
                     VolumeCopies.isData(state, copy)
                         && (VolumeCopies.of(state, copy).useBy(claim) != null
-                            || services(state, copy)
-                                .noneMatch(service -> writes(state, service, copy))));
+                            || !isKept(state, copy)));
   }
 
   /**
@@ -104,7 +102,7 @@ final class UnusedCopies {
         .filter(claim -> state.in(copy.scope()).serviceNamed(claim.service()) != null)
         .forEach(claim -> orphaned.remove(VolumeCopies.number(claim.slot())));
     return Math.max(facts.recovered(), VolumeCopies.of(state, other).recovered()) > 0
-        && services(state, other).anyMatch(service -> writes(state, service, other))
+        && isKept(state, other)
         && !Collections.disjoint(orphaned, VolumeCopies.writers(state, other));
   }
 
@@ -112,8 +110,7 @@ final class UnusedCopies {
   private static boolean isDeserted(State state, Volume copy) {
     CopyFacts facts = VolumeCopies.of(state, copy);
     if (!ClaimLookup.ofServices(state, copy).isEmpty()) {
-      return facts.doubts().containsValue(CopyFacts.Doubt.OUTDATED)
-          && services(state, copy).noneMatch(service -> writes(state, service, copy));
+      return facts.doubts().containsValue(CopyFacts.Doubt.OUTDATED) && !isKept(state, copy);
     }
     return facts.users().isEmpty()
         ? copy.claims().isEmpty()
@@ -132,6 +129,10 @@ final class UnusedCopies {
   }
 
   /** Checks whether a service that is no job keeps the data of a slot in a copy. */
+  private static boolean isKept(State state, Volume copy) {
+    return services(state, copy).anyMatch(service -> writes(state, service, copy));
+  }
+
   private static boolean writes(State state, Service service, Volume copy) {
     return !service.spec().mode().isJob()
         && copy.claims().stream()

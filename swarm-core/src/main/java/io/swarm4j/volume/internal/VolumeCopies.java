@@ -5,7 +5,6 @@ import io.swarm4j.agent.internal.CopyFacts.Doubt;
 import io.swarm4j.agent.internal.CopyFacts.Presence;
 import io.swarm4j.agent.internal.CopyFacts.Use;
 import io.swarm4j.agent.internal.VolumeReport;
-import io.swarm4j.model.Cluster;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.SlotKey;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * and each volume has the facts of a copy whose age is unknown. This class is stateless.
  */
 public final class VolumeCopies {
-  static final int LEVEL = LostRevisions.LEVEL;
+  public static final int LEVEL = LostRevisions.LEVEL;
   static final RecordKind<CopyFacts> RECORDS =
       RecordKind.of(
               StoredRecord.RESERVED + "volume-copy", LEVEL, RecordFormat.encoded(CopyFacts.class))
@@ -47,16 +46,6 @@ public final class VolumeCopies {
   /** Checks whether the swarm has the feature level at which nodes check their volumes. */
   public static boolean areTracked(State state) {
     return RECORDS.isAvailable(state);
-  }
-
-  /**
-   * Checks whether a change has raised the swarm to the level at which nodes check their volumes.
-   */
-  public static boolean beginsToTrack(Change change) {
-    return change.before() instanceof Cluster before
-        && change.after() instanceof Cluster after
-        && before.featureLevel() < LEVEL
-        && after.featureLevel() >= LEVEL;
   }
 
   /** Checks whether a change concerns the facts of a copy. */

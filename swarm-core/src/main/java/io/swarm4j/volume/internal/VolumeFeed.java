@@ -2,7 +2,6 @@ package io.swarm4j.volume.internal;
 
 import io.swarm4j.agent.internal.ImageVolumes;
 import io.swarm4j.agent.internal.VolumeNeeds;
-import io.swarm4j.model.Cluster;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
@@ -17,6 +16,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.Encoded;
+import io.swarm4j.store.internal.LevelRaise;
 import io.swarm4j.store.internal.VolumeIndex;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -133,7 +133,7 @@ public final class VolumeFeed {
     for (Change change : commit.changes()) {
       if (!(change.latest() instanceof Task task)) {
         mayChangeNeeds |= !(change.latest() instanceof StoredRecord record) || record.isReserved();
-        complete |= VolumeCopies.beginsToTrack(change);
+        complete |= LevelRaise.reaches(change, VolumeCopies.LEVEL);
         collect(commit, change, volumes);
       } else if (!unstarted.isEmpty() && (change.after() == null || !mayStart(task))) {
         unstarted.remove(task.id());
@@ -152,12 +152,7 @@ public final class VolumeFeed {
    */
   private static List<Task> withImageVolumes(Commit commit, List<Task> tasks) {
     View view = commit.after();
-    if (view.cluster().featureLevel() < ImageVolumes.LEVEL
-        || commit.changes().stream()
-            .noneMatch(
-                change ->
-                    change.before() instanceof Cluster before
-                        && before.featureLevel() < ImageVolumes.LEVEL)) {
+    if (commit.changes().stream().noneMatch(each -> LevelRaise.reaches(each, ImageVolumes.LEVEL))) {
       return tasks;
     }
     return Stream.concat(
@@ -201,7 +196,7 @@ public final class VolumeFeed {
                 index(view).usedBy(service).stream().map(view::volume).filter(Objects::nonNull))
             .forEach(volume -> on(volume.home(), volumes).add(volume.id()));
       }
-    } else if (VolumeCopies.beginsToTrack(change)) {
+    } else if (LevelRaise.reaches(change, VolumeCopies.LEVEL)) {
       view.nodes().forEach(node -> on(node.id(), volumes));
     }
   }

@@ -31,14 +31,8 @@ public final class VolumeHomes {
    */
   public static @Nullable NodeId home(State state, ServiceId service, SlotKey slot) {
     Service found = state.service(service);
-    return found == null
-        ? null
-        : home(
-            state,
-            service,
-            found.spec(),
-            slot,
-            DataPolicies.isRequired(state, service, found.spec()));
+    boolean required = found != null && DataPolicies.isRequired(state, service, found.spec());
+    return found == null ? null : home(state, service, found.spec(), slot, required);
   }
 
   /**
