@@ -186,14 +186,16 @@ final class KnownLimits {
   /**
    * Checks whether a restored swarm may start a task on a machine without a row. That is so if only
    * a late machine knows of the row, if one of the two machines has missed two restores in a row,
-   * or if one has missed a restore and the copies are those of different services. The doctor must
-   * name the row's copy once its machine has registered.
+   * or if the copies are those of different services, and either a machine has missed a restore or
+   * the copies have diverged. The doctor must name the row's copy once its machine has registered.
    */
   boolean mayOverlook(Row row, TaskId task, Use use) {
     String machine = use.machine();
     String writer = latestWriters.get(Slot.of(row));
     boolean separate =
-        (lateNodes.hasBeenLate(machine) || lateNodes.hasBeenLate(row.machine()))
+        (lateNodes.hasBeenLate(machine)
+                || lateNodes.hasBeenLate(row.machine())
+                || diverged.containsAll(List.of(use.copy(), row.copy())))
             && writersOf(use.copy()).stream().anyMatch(service -> !service.equals(writer));
     boolean assignedFirst =
         lateAtAssignment.getOrDefault(task, Set.of()).contains(row.machine())
