@@ -87,6 +87,7 @@ class ConfirmedRowsTest {
   @CsvSource({
     "OPERATIONS, 73004642, a reader's claim hid the data that a slot had left before its node reported it",
     "OPERATIONS, 73009380, a task that had waited for its predecessor did not check its volumes",
+    "OPERATIONS, 79011001, a reader on a job's outdated copy got no notice while the writer was stopped",
     "RESTORES_WITH_NEIGHBORS, 76000078, a restore took the copy that a job had created again for the database's",
     "RESTORES_WITH_NEIGHBORS, 77001976, a restore let a job outdate the data of a removed service",
     "RESTORES, 808, a withdrawn task started again beside its container",

@@ -39,6 +39,10 @@ public final class FollowedData {
     int slot() {
       return VolumeCopies.number(claim.slot());
     }
+
+    boolean isDoubted(State state) {
+      return VolumeCopies.of(state, copy).doubts().containsKey(slot());
+    }
   }
 
   private FollowedData() {}
@@ -125,13 +129,7 @@ public final class FollowedData {
             .findFirst()
             .or(
                 () ->
-                    chosen(
-                            state,
-                            service.scope(),
-                            name,
-                            allWriters(state, name, required),
-                            data.slot())
-                        .stream()
+                    chosen(state, service.scope(), name, required, data.slot()).stream()
                         .min(
                             Comparator.comparing((Writer each) -> !each.copy.equals(data.best()))
                                 .thenComparing(Writer::isJob)))
@@ -139,8 +137,8 @@ public final class FollowedData {
     if (writer == null || data.copies().size() > 1 || hasOwnData(state, name, writer.copy)) {
       return null;
     }
-    CopyFacts facts = VolumeCopies.of(state, writer.copy);
-    return facts.doubts().containsKey(writer.slot()) || facts.isLost() ? null : writer.copy;
+    boolean lost = VolumeCopies.of(state, writer.copy).isLost();
+    return lost || writer.isDoubted(state) ? null : writer.copy;
   }
 
   /** Checks whether a slot's own copy is data that does not stem from the followed writer. */
@@ -220,7 +218,8 @@ public final class FollowedData {
 
   /** Returns the claim of the followed slot for each writer, preferring writers that have slots. */
   private static List<Writer> chosen(
-      State state, String scope, VolumeName name, List<Writer> writers, int number) {
+      State state, String scope, VolumeName name, boolean required, int number) {
+    List<Writer> writers = allWriters(state, name, required);
     List<Writer> chosen = new ArrayList<>();
     boolean anyActive = false;
     for (String service :
@@ -239,7 +238,9 @@ public final class FollowedData {
           .map(LastSlots.Stop::slots)
           .filter(last -> last.stream().anyMatch(slots::contains))
           .ifPresent(slots::retainAll);
-      chosen.addAll(inSlot(stopped, slots, number));
+      List<Writer> last = inSlot(stopped, slots, number);
+      List<Writer> current = last.stream().filter(writer -> !writer.isDoubted(state)).toList();
+      chosen.addAll(current.isEmpty() ? last : current);
     }
     return chosen;
   }
