@@ -237,11 +237,13 @@ final class KnownLimits {
   /**
    * Checks whether {@code explain} may not say that a reader has started without a row. A reader
    * that only prefers its data has started on a job's copy, or before the nodes had registered
-   * after a restore. Any reader may have kept its copy while the row's copy was lost.
+   * after a restore. Any reader may have kept its copy while the row's copy was lost, or may read a
+   * job's own data while no service writes.
    */
   boolean mayNotReport(TaskId task, boolean requires, Copy copy, Row row) {
     return (!requires && (isOfJob(copy) || !lateNodes.haveAllRegistered()))
-        || (mayStayApart(task, copy) && rows.lost.contains(row.copy()));
+        || (mayStayApart(task, copy) && rows.lost.contains(row.copy()))
+        || (isOnlyOfJob(copy) && !rows.isWritten(row.volume(), row.slot()));
   }
 
   /** Checks whether the service that wrote a row is gone, and its successor has yet to start. */
@@ -261,6 +263,10 @@ final class KnownLimits {
   private boolean isOfJob(Copy copy) {
     return rows.uses.stream()
         .anyMatch(use -> use.access().job() && use.access().writable() && use.copy().equals(copy));
+  }
+
+  private boolean isOnlyOfJob(Copy copy) {
+    return isOfJob(copy) && writersOf(copy).size() == 1;
   }
 
   /**
@@ -309,12 +315,11 @@ final class KnownLimits {
    */
   boolean maySeemCurrent(String machine, Row row) {
     Copy here = new Copy(row.volume(), machine);
-    boolean onlyOfJob = isOfJob(here) && writersOf(here).size() == 1;
     return rows.lost.contains(row.copy())
         || lateNodes.hasBeenLate(row.machine())
         || (lateNodes.hasBeenLate(machine) && !writersOf(here).isEmpty())
         || hasRival(row.copy())
-        || onlyOfJob
+        || isOnlyOfJob(here)
         || isWriterGone(row);
   }
 
