@@ -510,9 +510,14 @@ final class ConfirmedRows {
     }
   }
 
+  /** Checks whether a container is wanted. After a restore, its task may run on another node. */
   boolean serves(SimulatedContainer container) {
     Task task = view().task(container.task());
-    return container.isRunning() && task != null && task.isDesiredAlive();
+    return container.isRunning()
+        && task != null
+        && task.isDesiredAlive()
+        && (task.state() != TaskState.RUNNING
+            || task.nodeId().equals(container.context().task().nodeId()));
   }
 
   /** Forgets a volume that a user has given up. */
