@@ -8,7 +8,7 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /** Collects the warnings that the current thread logs, which are all warnings of a simulation. */
-final class LoggedWarnings implements AutoCloseable {
+public final class LoggedWarnings implements AutoCloseable {
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.swarm4j");
   private final Thread owner = Thread.currentThread();
   private final ListAppender<ILoggingEvent> appender =
@@ -21,12 +21,12 @@ final class LoggedWarnings implements AutoCloseable {
         }
       };
 
-  LoggedWarnings() {
+  public LoggedWarnings() {
     appender.start();
     logger.addAppender(appender);
   }
 
-  List<String> warnings() {
+  public List<String> warnings() {
     return appender.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 

@@ -2,6 +2,8 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.LoggedWarnings;
+import io.swarm4j.internal.assembly.MissingDataLog;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Notice;
@@ -173,6 +175,26 @@ class VolumesAfterRestoreTest extends VolumeFixture {
 
     assertThat(doctor()).doesNotContain("outdated");
     assertThat(hosts("reader")).containsExactly("w1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"w1", "w2"})
+  void aTaskThatRunsOnlyInTheBackupIsNotLoggedAsLackingItsData(String registersLast) {
+    createOn("w1", DB);
+    View backup = cluster.view();
+    moveTo("w2");
+    cluster.powerOff(registersLast, false);
+    cluster.supervision().onCommit(new MissingDataLog());
+
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      cluster.power().restore(backup);
+      sim.pass(Duration.ofSeconds(8));
+      cluster.powerOn(registersLast);
+      settle();
+
+      assertThat(hosts("db")).containsExactly("w2");
+      assertThat(log.warnings()).noneMatch(line -> line.contains("without its data"));
+    }
   }
 
   private static boolean isReady(View view, String hostname) {

@@ -1,6 +1,8 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.SwarmVolumes;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
@@ -56,7 +58,7 @@ final class MissingDataWarnings implements Reconciler {
             record.kind().equals(COPY_FACTS) ? tx.volume(VolumeId.parse(record.name())) : null;
         if (volume != null) {
           VolumeCatalog.users(tx, volume).stream()
-              .filter(user -> user.isDesiredAlive() && hasStarted(user))
+              .filter(user -> user.isDesiredAlive() && hasStarted(user) && isOnItsNode(tx, user))
               .forEach(user -> check(tx, user));
         }
       } else if (change.before() instanceof Service service && change.after() == null) {
@@ -67,6 +69,14 @@ final class MissingDataWarnings implements Reconciler {
 
   private static boolean hasStarted(Task task) {
     return task.state() == TaskState.RUNNING || task.status().container() != null;
+  }
+
+  /** Checks that a task's node has it. A restored state also lists tasks that have long ended. */
+  private static boolean isOnItsNode(State state, Task task) {
+    Node node = task.nodeId() == null ? null : state.node(task.nodeId());
+    return node != null
+        && node.status().state() == Node.NodeState.READY
+        && !(task.status().reason() instanceof Reason.NodeLost);
   }
 
   private void check(State state, Task task) {
