@@ -1,5 +1,6 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
@@ -30,7 +31,7 @@ final class LastingWaits {
   enum Cause {
     /** No machine can take any task. */
     NO_MACHINE,
-    /** A restored swarm gives a node its time to register. */
+    /** A restored swarm or a new leader gives a node its time to register. */
     LATE_NODE,
     /** The task's confirmed rows or an accepted copy are unavailable. */
     DATA_UNAVAILABLE,
@@ -104,7 +105,7 @@ final class LastingWaits {
   private Cause cause(Task task) {
     if (rows.sim.cluster().machines().stream().noneMatch(rows::isAvailable)) {
       return Cause.NO_MACHINE;
-    } else if (rows.limits.lateNodes.areAwaited()) {
+    } else if (rows.limits.lateNodes.areAwaited() || awaitsUnregisteredPredecessor(task)) {
       return Cause.LATE_NODE;
     } else if (!rows.requires(task)) {
       return null;
@@ -141,6 +142,15 @@ final class LastingWaits {
       return Cause.DIVERGED_COPIES;
     }
     return accesses.stream().anyMatch(rows.limits::hasLeftover) ? Cause.LEFTOVER_COPY : null;
+  }
+
+  private boolean awaitsUnregisteredPredecessor(Task task) {
+    Task former =
+        task.status().reason() instanceof Reason.AwaitingPredecessor reason
+            ? rows.view().task(reason.predecessor())
+            : null;
+    Node node = former == null ? null : rows.view().node(former.nodeId());
+    return node != null && node.status().state() == Node.NodeState.UNKNOWN;
   }
 
   /**
