@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replacement begins when the slot's running old task is told to stop, or when the new task is
  * created next to it. It ends when the new task runs, terminates, is no longer wanted or cannot be
- * scheduled. Replacements that began under an earlier spec version may continue and do not count.
+ * scheduled. New tasks of an earlier spec version may complete their replacements and do not count.
  */
 final class UpdatesKeepTheirPace implements Invariant {
   private final Map<ServiceId, Pace> paces = new HashMap<>();
@@ -36,19 +36,7 @@ final class UpdatesKeepTheirPace implements Invariant {
    * Tracks the slots of one service whose tasks are currently being replaced by the update to one
    * spec version.
    */
-  private static final class Pace {
-    private final long version;
-    private final Map<SlotKey, TaskId> busy = new HashMap<>();
-    private final Set<TaskId> begunBefore = new HashSet<>();
-
-    Pace(long version, @Nullable Pace before) {
-      this.version = version;
-      if (before != null) {
-        begunBefore.addAll(before.begunBefore);
-        begunBefore.addAll(before.busy.values());
-      }
-    }
-  }
+  private record Pace(long version, Map<SlotKey, TaskId> busy) {}
 
   @Override
   public String name() {
@@ -63,9 +51,8 @@ final class UpdatesKeepTheirPace implements Invariant {
         Service service = commit.after().service(task.serviceId());
         Task fresh = service == null ? null : begins(commit, service, change, task);
         if (service != null && fresh != null) {
-          Pace pace = pace(service);
-          if (!pace.begunBefore.contains(fresh.id())) {
-            pace.busy.put(task.slot(), fresh.id());
+          if (fresh.specVersion() == service.specVersion()) {
+            pace(service).busy.put(task.slot(), fresh.id());
           }
           stepped.add(service.id());
         }
@@ -84,7 +71,7 @@ final class UpdatesKeepTheirPace implements Invariant {
   private Pace pace(Service service) {
     Pace pace = paces.get(service.id());
     if (pace == null || pace.version != service.specVersion()) {
-      pace = new Pace(service.specVersion(), pace);
+      pace = new Pace(service.specVersion(), new HashMap<>());
       paces.put(service.id(), pace);
     }
     return pace;
