@@ -54,6 +54,7 @@ class StoriesTest {
     "restarts, 1291, the check of volumes took the node of a withdrawn move for the home",
     "releases, 171, a successor of an earlier roll-out stayed beside the stable task",
     "releases, 47, a move during a hold followed the update order of the stable spec",
+    "releases, 81000503, the check of the pace counted the replacements of an earlier version",
     "update-node-loss, 1, a start-first update and a lost node filled a slot twice",
     "update-node-loss, 5, a restart did not wait for what was still ending in its slot",
     "update-node-loss, 8, a failed start-first update left the old task for ever",
