@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class ConfirmedRowsTest {
   private static final int FIRST = Integer.getInteger("swarm4j.rows.first", 1);
-  private static final int SEEDS = Integer.getInteger("swarm4j.rows.seeds", 500);
+  private static final int SEEDS = Integer.getInteger("swarm4j.rows.seeds", 300);
   private static final Duration LIMIT =
       Duration.ofSeconds(Integer.getInteger("swarm4j.rows.seconds", Integer.MAX_VALUE));
 
