@@ -115,7 +115,7 @@ class VolumeDefectsTest extends DefectsContract {
 
   private static final List<PlantedDefect> BESIDE_JOBS =
       List.of(
-          named("a job's claim hides that a service has left a copy (2dd226b25)", 4884)
+          named("a job's claim hides that a service has left a copy (2dd226b25)", 2471)
               .edit(RECOVERY, "entry.facts().useBy(claim) != null", "false"));
 
   /** Runs {@link DatabaseOperations} without and with the database's neighbors. */
