@@ -1,0 +1,75 @@
+package io.swarm4j.examples;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what the README's commands say on a machine without a suitable JDK. */
+@Timeout(60)
+@DisabledOnOs(OS.WINDOWS)
+class RequiredJdkTest {
+  private static final String CHECK = "../.mvn/require-jdk";
+  private static final String REMEDY = "Install such a JDK, and set JAVA_HOME to its folder.";
+
+  @TempDir Path home;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1.8.0_472-b08", "9.0.4+11", "11.0.30+7-LTS", "16.0.2+7"})
+  void anOldJdkIsRefusedWithItsVersionAndTheRemedy(String version) throws Exception {
+    installJava(version);
+
+    assertThat(output(script(CHECK), 1)).contains("has the version " + version + ".", REMEDY);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"17+35", "17.0.15+6-Debian-1deb12u1", "25.0.1+8-LTS", "100.0.1", "?"})
+  void aCurrentOrUnreadableVersionIsAccepted(String version) throws Exception {
+    installJava(version);
+
+    assertThat(output(script(CHECK), 0)).isEmpty();
+  }
+
+  @Test
+  void theExamplesNameAJavaHomeWithoutJava() throws Exception {
+    assertThat(output(script("run"), 1)).contains("JAVA_HOME is " + home, REMEDY);
+  }
+
+  @Test
+  void aMachineWithoutJavaIsToldToInstallAJdk() throws Exception {
+    ProcessBuilder check = script(CHECK);
+    check.environment().remove("JAVA_HOME");
+    check.environment().put("PATH", home.toString());
+
+    assertThat(output(check, 1)).contains("the PATH has no java", REMEDY);
+  }
+
+  private void installJava(String version) throws IOException {
+    Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
+    Files.writeString(java, "#!/bin/sh\necho 'openjdk full version \"" + version + "\"' >&2\n");
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  private ProcessBuilder script(String name) {
+    ProcessBuilder builder = new ProcessBuilder(ExamplesHome.file(name).toString());
+    builder.environment().put("JAVA_HOME", home.toString());
+    return builder.redirectErrorStream(true);
+  }
+
+  private static String output(ProcessBuilder builder, int expectedStatus) throws Exception {
+    Process process = builder.start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isEqualTo(expectedStatus);
+    return output;
+  }
+}
