@@ -278,9 +278,11 @@ class BrokenStreamsTest {
           }
         };
     String file = "/tmp/import-" + ++commands;
+    // Docker's protocol shows a broken connection with certainty only while the command still runs.
+    String rest = hop == Hop.ENGINE ? "; while :; do sleep 60; done" : "";
     boolean failed =
         fails(
-            "cat | wc -c > " + file + " # importer",
+            "cat | wc -c > " + file + rest + " # importer",
             new ExecStreams(
                 input, OutputStream.nullOutputStream(), OutputStream.nullOutputStream()));
     Polling.until(
