@@ -109,7 +109,7 @@ scriptDir="$(dirname "$0")"
 scriptName="$(basename "$0")"
 
 # Swarm4J has added this check to Apache's script. The check is skipped if a mavenrc file can choose another JDK.
-[ -f "${HOME-}/.mavenrc" ] || [ -f /etc/mavenrc ] || [ -f /usr/local/etc/mavenrc ] || /bin/sh "$scriptDir/.mvn/require-jdk"
+[ -f "${HOME-}/.mavenrc" ] || [ -f /etc/mavenrc ] || [ -f /usr/local/etc/mavenrc ] || /bin/sh "$scriptDir/.mvn/require-jdk" --compiler
 
 # parse distributionUrl and optional distributionSha256Sum, requires .mvn/wrapper/maven-wrapper.properties
 while IFS="=" read -r key value; do

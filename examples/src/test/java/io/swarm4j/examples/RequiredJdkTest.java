@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -54,14 +55,41 @@ class RequiredJdkTest {
     assertThat(output(check, 1)).contains("the PATH has no java", REMEDY);
   }
 
+  @Test
+  void aJavaThatDoesNotStartIsNamedWithItsError() throws Exception {
+    installLauncher("echo 'libjli.so is missing' >&2; exit 127");
+
+    assertThat(output(script(CHECK), 1)).contains("does not start (libjli.so is missing)", REMEDY);
+  }
+
+  @Test
+  void aRuntimeWithoutACompilerIsRefusedOnlyForABuild() throws Exception {
+    installLauncher("echo java.base@17.0.15");
+
+    assertThat(output(script(CHECK), 0)).isEmpty();
+    assertThat(output(script(CHECK, "--compiler"), 1)).contains("without a compiler", REMEDY);
+  }
+
+  @Test
+  void aRuntimeWithTheCompilersModuleCanBuildWithoutJavac() throws Exception {
+    installLauncher("echo java.base@17.0.15; echo jdk.compiler@17.0.15");
+
+    assertThat(output(script(CHECK, "--compiler"), 0)).isEmpty();
+  }
+
   private void installJava(String version) throws IOException {
+    installLauncher("echo 'openjdk full version \"" + version + "\"' >&2");
+  }
+
+  private void installLauncher(String commands) throws IOException {
     Path java = Files.createDirectory(home.resolve("bin")).resolve("java");
-    Files.writeString(java, "#!/bin/sh\necho 'openjdk full version \"" + version + "\"' >&2\n");
+    Files.writeString(java, "#!/bin/sh\n" + commands + "\n");
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
   }
 
-  private ProcessBuilder script(String name) {
+  private ProcessBuilder script(String name, String... arguments) {
     ProcessBuilder builder = new ProcessBuilder(ExamplesHome.file(name).toString());
+    builder.command().addAll(List.of(arguments));
     builder.environment().put("JAVA_HOME", home.toString());
     return builder.redirectErrorStream(true);
   }
